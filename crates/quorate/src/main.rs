@@ -22,6 +22,7 @@ use ops::Failure;
 use wire::Note;
 
 use crate::cli::{Cli, Command};
+use crate::commands::{backup, service};
 use crate::output::init_logging;
 use crate::terminal::block_on;
 
@@ -41,11 +42,14 @@ fn main() -> ExitCode {
     if usage::completion::try_complete(&texts) {
         return ExitCode::SUCCESS;
     }
-    let (cli, file) = match usage::parse(&argv, &texts) {
+    let usage::Invocation { cli, file, .. } = match usage::parse(&argv, &texts) {
         Ok(parsed) => parsed,
         Err(code) => return code,
     };
-    let texts = usage::suggested::with_cluster_file(texts, file.as_deref());
+    if file.as_ref().is_some_and(|file| file.origin == usage::cluster_file::Origin::Variable) {
+        terminal::announce_cluster_file();
+    }
+    let texts = usage::suggested::with_cluster_file(texts, file.as_ref().map(|file| file.path.as_path()));
     let changes_cluster = changes_cluster(&cli.command);
     // After `destroy` there is no history, and connecting again would leave files on the hosts.
     if !matches!(cli.command, Command::Destroy(_)) {
@@ -54,7 +58,7 @@ fn main() -> ExitCode {
     let code = match run(cli, &texts) {
         Ok(code) => code,
         Err(failure) => {
-            render::failure::show(&failure, &texts);
+            render::failure::report(&failure, &texts);
             if changes_cluster {
                 render::report_if_unchanged(&texts);
             }
@@ -84,8 +88,9 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Secret(_)
         | Command::Destroy(_)
         | Command::Platform(commands::platform::Action::Restore(_))
-        | Command::Service(commands::service::Action::Restart(_))
-        | Command::Storage(commands::storage::Action::Restore(_)) => true,
+        | Command::Service(service::Action::Restart(_) | service::Action::Stop(_) | service::Action::Start(_))
+        | Command::Backup(backup::Action::Create(_) | backup::Action::Restore(_))
+        | Command::Storage(commands::storage::Action::Legacy(backup::legacy::Storage::Restore(_))) => true,
         Command::Handover(args) => args.update_region,
         Command::Kubeconfig(args) => args.changes_cluster(),
         Command::Bootstrap(action) => !matches!(action, commands::bootstrap::Action::Hook(_)),
@@ -108,15 +113,16 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Drill(args) => block_on(commands::drill::run(&args, texts)),
         Command::Survive(args) => commands::survive::run(&args, texts),
         Command::Exec(args) => block_on(commands::exec::run(&args, texts)),
-        Command::Db(args) => block_on(commands::db::run(args, texts)),
+        Command::Db(args) => commands::db::run(args, texts),
+        Command::Backup(action) => backup::run(action, texts),
         Command::Destroy(args) => block_on(commands::destroy::run(&args, texts)),
         Command::Secret(args) => block_on(commands::secret::run(args, texts)),
         Command::Alerts(args) => commands::alerts::run(&args, texts),
         Command::Export(export) => commands::export::run(&export, texts),
-        Command::Service(action) => commands::service::run(&action, texts),
+        Command::Service(action) => service::run(&action, texts),
         Command::Storage(action) => {
             init_logging();
-            commands::storage::run(&action, texts)
+            commands::storage::run(action, texts)
         }
         Command::Kubeconfig(args) => block_on(commands::kubeconfig::run(&args, texts)),
         Command::Schema => commands::schema::run(),
@@ -130,7 +136,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Maintenance(args) => block_on(commands::maintenance::run(&args, texts)),
         Command::Platform(action) => block_on(commands::platform::run(action, texts)),
         Command::Handover(args) => block_on(commands::handover::run(&args, texts)),
-        Command::Snapshot(args) => block_on(commands::snapshot::run(args.action, texts)),
+        Command::Snapshot(args) => commands::snapshot::run(args.action, texts),
         Command::Lab(args) => linux::run_lab(args, texts),
         Command::Watch { file } => {
             init_logging();

@@ -1,16 +1,20 @@
 //! Replacements for `println!` and related macros. The standard ones panic on a closed pipe, as in `quorate plan |
 //! head`, which could abort work on the hosts. `main.rs` declares this module first, so that its macros shadow them.
-//! Colour is stripped if the output does not support it.
+//! Colour is stripped if the output does not support it. With `--json`, they all write to standard error, and only
+//! [`document`] reaches standard output.
 
 use std::fmt::Arguments;
 use std::io::{Error, ErrorKind, Write};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 /// The error that closed standard output.
 static STDOUT_ERROR: OnceLock<Error> = OnceLock::new();
+static IS_JSON: AtomicBool = AtomicBool::new(false);
+static HAS_DOCUMENT: AtomicBool = AtomicBool::new(false);
 
 macro_rules! print {
     ($($text:tt)*) => { $crate::output::out(format_args!($($text)*)) };
@@ -30,8 +34,33 @@ macro_rules! eprintln {
     ($($text:tt)*) => { $crate::output::err(format_args!("{}\n", format_args!($($text)*))) };
 }
 
-/// Writes to standard output, unless it is closed.
+/// Reserves standard output for JSON.
+pub fn reserve_for_json() {
+    IS_JSON.store(true, Ordering::SeqCst);
+}
+
+/// Whether the command has `--json`.
+pub fn is_json() -> bool {
+    IS_JSON.load(Ordering::SeqCst)
+}
+
+/// Prints a JSON document, or one line of a stream of them.
+pub fn document(json: impl std::fmt::Display) {
+    HAS_DOCUMENT.store(true, Ordering::SeqCst);
+    write_stdout(format_args!("{json}\n"));
+}
+
+pub fn has_document() -> bool {
+    HAS_DOCUMENT.load(Ordering::SeqCst)
+}
+
+/// Writes text that is meant for standard output.
 pub fn out(text: Arguments<'_>) {
+    if is_json() { err(text) } else { write_stdout(text) }
+}
+
+/// Writes to standard output, unless it is closed.
+fn write_stdout(text: Arguments<'_>) {
     if STDOUT_ERROR.get().is_none()
         && let Err(error) = anstream::stdout().lock().write_fmt(text)
     {

@@ -15,13 +15,12 @@ pub fn access(cluster: &Cluster, file: &Path, texts: &Texts) -> Vec<Line> {
     if urls.is_empty() {
         return vec![];
     }
-    let file = shell::file_argument(file).map(|name| format!(" {}", shell::quote(&name))).unwrap_or_default();
+    let file = shell::file_argument(file).map(|name| format!(" --file {}", shell::quote(&name))).unwrap_or_default();
     let line = |id, name, value| Line::new(Tone::Plain, id, &[(name, value)], texts);
     let certificate = if cluster.console_certificate().is_some() {
         Line::new(Tone::Plain, "console-deployed-tls", &[], texts)
     } else {
-        let option = if file.is_empty() { "" } else { " --file" };
-        let read = format!("quorate exec{option}{file} HOST cat {}", components::console::CERTIFICATE);
+        let read = format!("quorate exec{file} HOST cat {}", components::console::CERTIFICATE);
         line("console-deployed-exception", "command", format!("{read} | openssl x509 -noout -fingerprint -sha256"))
     };
     vec![

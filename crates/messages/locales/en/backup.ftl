@@ -1,4 +1,4 @@
-# `quorate db backup` and `quorate db restore`.
+# `quorate backup`.
 
 backup-column-name = BACKUP
 backup-column-age = AGE
@@ -6,12 +6,12 @@ backup-column-size = SIZE
 backup-column-verified = VERIFIED
 backup-verified-at = { $at }, { counted-rows }
 backup-verified-never = never
-backup-list-empty = There are no backups yet. Create one with `quorate db backup`.
+backup-list-empty = There are no backups yet. Create one with `quorate backup create db`.
 backup-binlogs = binary logs of { $host }: continuous from { $from } to { $to }
 backup-taken = { $backup } was created on { $host } in { $seconds } s: { $size } stored, { $raw } when restored
 backup-verified = verified by a test restore in { $seconds } s: { counted-tables } with { counted-rows }, all intact
 backup-removed = { $backup } was deleted by the retention policy (`keep`): newer backups cover its period
-note-backup-unverified = { $backup } has not been verified by a test restore and may not be restorable. Verify it with `quorate db restore { $backup }`.
+note-backup-unverified = { $backup } has not been verified by a test restore and may not be restorable. Verify it with `quorate backup verify db { $backup }`.
 backup-diverged = the backup is from a diverged Galera member, so its rows may differ from those of other members
 backup-may-lack = may be missing writes: the primary was unreachable
 note-backup-without-primary = This backup may be missing writes: { $host } could not reach a primary and backed up its local data. It does not count as a recent backup. Create another when `quorate db status` shows { $host } replicating again.
@@ -50,7 +50,7 @@ note-restore-replace-warning =
     { $backup } will be restored into a scratch instance ({ $until }), and the live database will be backed up. The restored { $schema } then replaces the live { $under }, which is DROPPED.
     Applications see either the current or the restored { $under }, never a mixture. Stop them first: writes made in the meantime survive only in the new backup and the binary logs that follow it.
 restore-question = Continue? [y/N]
-files-list-empty = There are no shared storage backups yet. Create one with `quorate storage backup`.
+files-list-empty = There are no shared storage backups yet. Create one with `quorate backup create files`.
 files-verified = verified by reading it back; files and directories: { $entries }
 files-restored = { $backup } was restored to { $path } on { $host }. Other files were not modified. Move the files you need into place, and delete the rest
 note-files-of-another = This is the latest backup of the current cluster. The latest backup of an earlier cluster with the same name is { $name }.
@@ -62,3 +62,7 @@ note-progress-database-backup = { $host } is uploading a database backup: { $amo
 note-progress-files-backup = { $host } is uploading a backup of the shared storage: { $amount }
 note-progress-registry-sync = { $host } is copying content from the other bootstrap host: { $amount }
 push-progress = uploading the bundle: { $amount }
+note-files-restore-preview = { $backup } will be restored into the new directory { $directory } on the shared storage. No existing file is replaced.
+note-files-restore-declined = the restore was not confirmed
+files-intact = { $backup } is intact (entries: { $entries }, size: { $size })
+snapshot-intact = { $backup } is intact: it can be decrypted, and its checksum matches ({ $size })

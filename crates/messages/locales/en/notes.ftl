@@ -71,7 +71,7 @@ note-sql-stranger = the server at { $address } is not MariaDB: another process i
 
 ## The cluster file and this machine
 
-note-file-unreadable = cannot read { $path }: { $error }. Specify the cluster file, or create one with `quorate init`
+note-file-unreadable = cannot read { $path }: { $error }. Specify the cluster file with --file, or create one with `quorate init`
 note-file-not-written = cannot write { $path }: { $error }. Existing files are never overwritten
 note-bastion-address = { $host }: invalid bastion address { $address }: expected an IP address
 note-secret-env-missing = the environment variable { $name } is not set. Set it to the password or secret, then retry
@@ -88,9 +88,9 @@ note-secret-prompt-failed = cannot prompt for `{ $question }`: { $error }. Run i
 note-secret-unknown = unknown account { $name }. Accounts: { $known }
 note-plan-unreadable = { $path } is not a saved plan: { $error }. Create one with `quorate plan -o`
 note-plan-outdated = the saved plan is out of date: the hosts or the cluster file have changed. Review and save a new one with `quorate plan`
-note-apply-declined = the plan was not confirmed. Use --yes in non-interactive sessions
+note-apply-declined = the plan was not confirmed
 note-not-deployable-yet = cannot deploy { $placements }: no component serves the ports of the `control` endpoint, so its virtual IP has no health check. Remove `portsBy: quorate` from that endpoint, or publish a service on it
-note-destroy-yes-file = --yes expects the cluster name. Run `quorate destroy { $file } --yes NAME`
+note-destroy-yes-file = --yes expects the cluster name. Run `quorate destroy --file { $file } --yes NAME`
 note-destroy-declined = destroying { $cluster } requires confirmation: type its name, or pass --yes { $cluster }
 note-selection-unknown = `{ $name }` does not match a component, host, step or step number. Components, in step order: { $components }. Hosts: { $hosts }
 note-host-keys-unknown = cannot confirm unknown SSH host keys in a non-interactive session: { $keys }. Verify the fingerprints, then run in a terminal or use --accept-new-host-keys
@@ -250,7 +250,7 @@ note-db-order-lags = { $host } is still { $lag } s behind after { $seconds } s, 
 note-db-not-replicated = this command requires a database with primary/replica replication (`database: replication`). For the state of this database, run `quorate status`
 note-db-verify-no-copies = this command requires a database that Quorate deploys (`single`, `galera` or `replication`)
 
-note-restore-declined = loading into the live database requires confirmation: answer yes, or pass --yes
+note-restore-declined = loading into the live database was not confirmed
 note-block-without-end = cannot update { $path }: the end marker of Quorate's block is missing. Restore `{ $line }` above any lines of your own
 note-db-fate-loses-etcd = etcd loses quorum, and writes stop until it recovers
 note-db-fate-no-etcd = etcd is not responding: automatic failover is unavailable until it regains quorum

@@ -1,4 +1,4 @@
-# `quorate db backup` 与 `quorate db restore`。
+# `quorate backup create db` 与 `quorate backup restore db`。
 
 backup-column-name = 备份
 backup-column-age = 距今
@@ -6,12 +6,12 @@ backup-column-size = 大小
 backup-column-verified = 恢复验证
 backup-verified-at = { $at }，{ $rows } 行
 backup-verified-never = 从未
-backup-list-empty = 还没有备份。`quorate db backup` 可立即创建备份。
+backup-list-empty = 还没有备份。`quorate backup create db` 可立即创建备份。
 backup-binlogs = { $host } 的二进制日志，从 { $from } 到 { $to } 连续
 backup-taken = { $backup } 已在 { $host } 上创建，用时 { $seconds } 秒：存储占用 { $size }，恢复后 { $raw }
 backup-verified = 通过恢复验证，用时 { $seconds } 秒：{ $tables } 张表共 { $rows } 行，全部完好
 backup-removed = { $backup } 已按 `keep` 删除：该时段由更新的备份覆盖
-note-backup-unverified = { $backup } 没有做恢复验证：可能无法恢复。`quorate db restore { $backup }` 可以验证。
+note-backup-unverified = { $backup } 没有做恢复验证：可能无法恢复。`quorate backup verify db { $backup }` 可以验证。
 backup-diverged = 该备份来自不一致的 Galera 成员，其数据可能与其他成员不同
 backup-may-lack = 可能缺少写入：当时无法连接主库
 note-backup-without-primary = 此备份可能缺少写入：{ $host } 无法连接主库，仅备份了本地数据，不计为最近的有效备份。请查看 `quorate db status`，待 { $host } 恢复复制后再备份一次。
@@ -50,7 +50,7 @@ note-restore-replace-warning =
     { $backup } 将恢复到临时实例（{ $until }），并对全部线上数据重新备份一次。随后，所恢复备份中的 { $schema } 取代线上的库 { $under }，后者被**删除**。
     在此之前应用看到的是原来的 { $under }，之后是恢复后的，绝不会混杂。其间写入的内容只留在那次新备份及其后的二进制日志中：请先停止应用。
 restore-question = 继续吗？[y/N]
-files-list-empty = 还没有共享存储备份。`quorate storage backup` 可立即备份。
+files-list-empty = 还没有共享存储备份。`quorate backup create files` 可立即备份。
 files-verified = 已完整读回；文件和目录数：{ $entries }
 files-restored = { $backup } 已恢复到 { $path }（{ $host } 上的路径）。其他文件均未改动：请把需要的移回原处，再删除其余内容
 note-files-of-another = 这是本集群最新的备份。此前同名集群的最新备份是 { $name }。
@@ -62,3 +62,7 @@ note-progress-database-backup = { $host } 正在上传数据库备份：{ $amoun
 note-progress-files-backup = { $host } 正在上传共享存储的备份：{ $amount }
 note-progress-registry-sync = { $host } 正在从另一台火种节点复制内容：{ $amount }
 push-progress = 正在上传离线包：{ $amount }
+note-files-restore-preview = { $backup } 将恢复到共享存储上的新目录 { $directory }，不会替换任何现有文件。
+note-files-restore-declined = 恢复未得到确认
+files-intact = { $backup } 完好：已读取 { $entries } 个条目（{ $size }）
+snapshot-intact = { $backup } 完好：可以解密，校验和一致（{ $size }）

@@ -33,9 +33,11 @@ help-after = 从 `quorate init -o cluster.yaml` 开始；之后每个命令都�
 help--lang = 消息的语言：en 或 zh-CN；默认取自 LANG
 help--help = 显示帮助
 help--version = 显示版本
-help--file = 集群文件
+help--file = 集群文件；默认取自 QUORATE_FILE，未设置时为 cluster.yaml
+help--cluster-file = { help--file }
 help--json = 输出 JSON
 help--yes = 跳过确认提示
+help--unused-yes = 供脚本使用；此命令不会请求确认
 help--accept-new-host-keys = 自动信任并记录未知的 SSH 主机密钥
 help--ignore-lock = 即使另一次运行持有锁也继续。用于运行卡住时的紧急操作
 help--only = 只处理这个组件、主机或步骤；可多次使用
@@ -98,7 +100,7 @@ help-console-after =
       # 设计集群；文件可以尚不存在
       quorate console
       # 使用固定端口，便于建立 SSH 隧道
-      quorate console --port 9350 shop.yaml
+      quorate console --port 9350 --file shop.yaml
 help-console--port = 127.0.0.1 上的端口；默认自动选择空闲端口
 help-console--openapi = 输出控制台 API 的 OpenAPI 文档后退出
 help-status = 显示健康状态、当前可容忍故障数和存在的问题
@@ -141,13 +143,13 @@ help-drill--soak = 随机故障演练的时长（分钟），每次注入一到�
 help-drill--seed = 随机种子，用于复现故障序列
 help-drill--hold = 故障持续的秒数：默认 15，有共享存储或通过 DNS 切换的火种节点时 20；有部分故障时为 30；有 `platform.install` 时至少为 60
 help-drill--interval = 每个客户端两次请求之间至少间隔的毫秒数。间隔越长，负载越小，中断时间也越不精确
-help-db = 管理数据库：状态、主从切换、备份、恢复、导入
+help-db = 管理数据库：状态、主从切换、导入
 help-db-after =
     示例：
       # 把主库切换到 node2
       quorate db switchover --to node2
-      # 把一个库按时间点恢复，并使用新名称
-      quorate db restore latest --until '2026-11-20 14:05:00' --schema shop --as shop_old
+      # 查找表被删除的时间
+      quorate db search --table shop.orders
 help-db-status = 显示各服务器的角色和位点，以及应从哪台主机恢复 Galera
 help-db-switchover = 无损切换主库；客户端需要重新连接
 help-db-switchover--to = 新的主库；默认为同步从库
@@ -160,9 +162,7 @@ help-db-resume = 恢复自动故障切换
 help-db-resume--force = 即使有 agent 已停止也恢复，这可能中断客户端
 help-db-reinit = 从主库复制数据，重新初始化从库
 help-db-reinit--host = 要重新初始化的从库
-help-db-backup = 立即备份并做恢复验证，或列出已有的备份
-help-db-backup--list = 列出已有的备份：距今多久、大小、何时通过恢复验证
-help-db-backup--no-verify = 跳过恢复验证；没有通过验证的备份不算有效
+help-db-backup = 等同于 `backup create db`；加 --list 时等同于 `backup list db`
 help-db-search = 在二进制日志中查找 DROP 和 TRUNCATE 语句，并给出每条语句之前的恢复目标
 help-db-search--schema = 只显示影响此库的语句
 help-db-search--table = 只显示影响此表的语句，包括 DROP DATABASE
@@ -170,14 +170,7 @@ help-db-search--since = 起始时间，如 1h、'2 hours ago'、yesterday 或 '2
 help-db-search--until = 结束时间
 help-db-search--limit = 最多显示多少条最新的匹配，上限为 1000
 help-db-search--key = 集群和本机都没有密钥时，用于解密备份的密钥文件
-help-db-restore = 将备份恢复到临时实例，支持按时间点恢复，并可将其中的库或表导入线上数据库
-help-db-restore--backup = 备份，名称见 `db backup --list`；或 `latest`：目标时间点之前的最后一份
-help-db-restore--until = 按时间点恢复的目标：UTC 时间（如 '2026-11-20 14:05:00'，不含该秒）、最后一个要应用的事务的 GTID，或 `latest`。默认为备份时间
-help-db-restore--schema = 将此库导入线上数据库；可多次使用。未指定时不修改线上数据
-help-db-restore--table = 将此表导入其所属的线上库，命名为 TABLE_restored；可多次使用
-help-db-restore--under = 以此名称导入库或表，保留现有的库或表
-help-db-restore--replace = 先创建全量备份，再覆盖线上的库或表
-help-db-restore--key = 集群和本机都没有密钥时，用于解密备份的密钥文件
+help-db-restore = 等同于 `backup restore db`；未指定 --schema 和 --table 时等同于 `backup verify db`
 help-db-import = 导入运行中的 MySQL 或 MariaDB 服务器，或导入转储文件
 help-db-import-after =
     示例：
@@ -325,7 +318,7 @@ help-maintenance-enter--hosts = 主机名，例如 node4,node5
 help-maintenance-enter--force = 列出将要中断的服务和能力，确认后继续。不适用于多副本数据失去 quorum 的情况
 help-maintenance-exit = 让主机恢复服务，并重新启用其告警
 help-maintenance-exit--hosts = 主机名，例如 node4,node5
-help-service = 列出和重启服务的实例
+help-service = 列出、重启、停止和启动服务的实例
 help-service-after =
     示例：
       # 显示所有实例
@@ -333,26 +326,63 @@ help-service-after =
       # 逐个实例重启服务
       quorate service restart web
 help-service-list = 列出每个实例的状态、健康状况、角色和重启次数
+help-service--names = 服务名
+help-service-stop = 在所有主机上停止服务，并保持停止，直到运行 `service start`
+help-service-start = 启动已停止的服务，并等待其恢复健康
 help-service-restart = 滚动重启：逐个排空并重启实例，待其恢复健康后再处理下一个
 help-service-restart--name = 服务名
 help-service-restart--host = 只重启这些主机上的实例，例如 node1,node2
 help-service-restart--yes = 跳过确认提示，即使重启会中断服务
 help-storage = 备份和恢复共享存储
-help-storage-backup = 创建并验证共享存储备份，或列出已有备份
-help-storage-backup--list = 列出已有的备份
-help-storage-restore = 将备份恢复到共享存储上的新目录
-help-storage-restore--backup = 备份，名称见 `storage backup --list`；或 `latest`
-help-storage-restore--path = 只恢复这个文件或目录；可多次使用
-help-storage-restore--under = 新目录的名称，位于共享存储的根目录；默认为 restored-备份名
-help-storage-restore--key = 集群和本机都没有密钥时，用于解密备份的密钥文件
-help-snapshot = 保存和恢复 etcd 快照
-help-snapshot-list = 列出备份目标上的快照
-help-snapshot-take = 立即为每个 etcd 生成一个快照，保存到备份目标
+help-storage-backup = 等同于 `backup create files`；加 --list 时等同于 `backup list files`
+help-storage-restore = 等同于 `backup restore files --yes`
+help-backup = 创建、列出、验证和恢复数据库、文件和 etcd 的备份
+help-backup-after =
+    示例：
+      # 立即备份数据库
+      quorate backup create db
+      # 检查最新的 etcd 快照是否可用
+      quorate backup verify etcd latest
+      # 把一个库按时间点恢复，并使用新名称
+      quorate backup restore db latest --until '2026-11-20 14:05:00' --schema shop --as shop_old
+help-backup--backup = `quorate backup list` 所列的名称，或 `latest`
+help-backup--list = 列出已有的备份
+help-backup--key = 集群和本机都没有密钥时，用于解密备份的密钥文件
+help-backup--kubernetes = 使用 Kubernetes etcd，而非集群协调用的 etcd
+help-backup--until = 按时间点恢复的目标：UTC 时间（如 '2026-11-20 14:05:00'，不含该秒）、最后一个要应用的事务的 GTID，或 `latest`。默认为备份时间。备份 `latest` 指该目标之前的最后一份
+help-backup-create = 立即创建备份
+help-backup-create-db = 备份数据库，并做恢复验证
+help-backup-create-db--no-verify = 跳过恢复验证；没有通过验证的备份不算有效
+help-backup-create-files = 备份共享存储，并验证备份
+help-backup-create-etcd = 为每个 etcd 生成一个快照，保存到备份目标
+help-backup-create-etcd--kubernetes = 集群没有 Kubernetes 时报错；即使不加此选项，也会包含它的 etcd
+help-backup-list = 列出已有的备份
+help-backup-list-db = 列出数据库备份：距今多久、大小、可恢复的范围
+help-backup-list-files = 列出共享存储的备份
+help-backup-list-etcd = 列出 etcd 快照
+help-backup-verify = 检查备份是否可用，不修改线上数据
+help-backup-verify-db = 将备份或某个时间点恢复到临时实例，并检查其中的表
+help-backup-verify-files = 解密共享存储的备份，并读取其中的所有文件
+help-backup-verify-etcd = 下载并解密快照，验证其校验和
+help-backup-restore = 先显示将被替换的内容，再将备份恢复到集群
+help-backup-restore-db = 将备份或某个时间点的库或表导入线上数据库
+help-backup-restore-db--schema = 将此库导入线上数据库；可多次使用
+help-backup-restore-db--table = 将此表导入其所属的线上库，命名为 TABLE_restored；可多次使用
+help-backup-restore-db--under = 以此名称导入库或表，保留现有的库或表
+help-backup-restore-db--replace = 先创建全量备份，再覆盖线上的库或表
+help-backup-restore-files = 将文件恢复到共享存储上的新目录
+help-backup-restore-files--path = 只恢复这个文件或目录；可多次使用
+help-backup-restore-files--under = 新目录的名称，位于共享存储的根目录；默认为 restored-备份名
+help-backup-restore-etcd = 从快照恢复所有 etcd 成员；数据库内容不受影响
+help-backup-restore-etcd--replace = 替换当前的 etcd 数据；原数据保留在主机的其他目录中
+help-snapshot = 将 etcd 快照保存为本地文件，或从本地文件恢复
+help-snapshot-list = 等同于 `backup list etcd`
+help-snapshot-take = 等同于 `backup create etcd`
 help-snapshot-save = 将快照保存为标准 etcd 格式的本地文件
 help-snapshot-save--to = 要写入的文件，不能已经存在
-help-snapshot-save--backup = 下载已有快照（`snapshot list` 所列的名称，或 `latest`），不创建新快照
+help-snapshot-save--backup = 下载已有快照（`backup list etcd` 所列的名称，或 `latest`），不创建新快照
 help-snapshot-save--key = 集群和本机都没有密钥时，用于解密备份的密钥文件
-help-snapshot-restore = 从快照恢复所有 etcd 成员；数据库内容不受影响
+help-snapshot-restore = 从快照文件恢复所有 etcd 成员；数据库内容不受影响
 help-snapshot-restore--from = 由 `quorate snapshot save` 或 etcdctl 生成的快照文件
 help-snapshot-restore--replace = 替换当前的 etcd 数据；原数据保留在主机的其他目录中
 help-snapshot-restore--yes = 跳过确认提示
@@ -401,6 +431,7 @@ help-handover--yes = 跳过确认提示
 help-watch = 从集群外部监控，所有主机均不可达时发送通知
 help-export = 输出 Prometheus、Grafana、负载均衡器或 Kubernetes 的配置
 help-export-prometheus = 输出用于采集各 agent 的 Prometheus 配置
+help-export-alertmanager = 输出告警的 Alertmanager 抑制规则
 help-export-grafana = 输出本集群的 Grafana 仪表盘
 help-export-balancer = 输出外部端点的负载均衡器配置
 help-export-balancer--kind = 负载均衡器的种类
@@ -437,9 +468,6 @@ help-kubeconfig--role = 用户的 ClusterRole，如 view、edit、admin 或 clus
 help-kubeconfig--namespace = 仅在该命名空间中授予角色
 help-kubeconfig--list = 列出有效的用户 kubeconfig
 help-kubeconfig--revoke = 吊销具有该 ID 的用户 kubeconfig
-help-kubeconfig--json = 以 JSON 输出列表
 help-lab-up--nested = 允许主机运行容器；集群文件包含 Kubernetes 时自动启用
-help-snapshot-list--kubernetes = 列出 Kubernetes etcd 的快照，而非集群协调用的 etcd
-help-snapshot-take--kubernetes = 集群没有 Kubernetes 时报错；即使不加此选项，也会包含它的 etcd
 help-snapshot-save--kubernetes = 保存 Kubernetes etcd，而非集群协调用的 etcd
 help-snapshot-restore--kubernetes = 恢复 Kubernetes etcd，而非集群协调用的 etcd。其控制平面和 kubelet 会重启

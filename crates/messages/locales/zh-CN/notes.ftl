@@ -71,7 +71,7 @@ note-sql-stranger = { $address } 上的服务不是 MariaDB：端口被其他程
 
 ## 集群文件与本机
 
-note-file-unreadable = 无法读取 { $path }：{ $error }；请指定集群文件，或用 `quorate init` 生成
+note-file-unreadable = 无法读取 { $path }：{ $error }；请用 --file 指定集群文件，或用 `quorate init` 生成
 note-file-not-written = 无法写入 { $path }：{ $error }；不会覆盖已有文件
 note-bastion-address = { $host }：跳板机地址 { $address } 不是 IP 地址；请填写 IP 地址
 note-secret-env-missing = 应存放密码或其他机密的环境变量 { $name } 未设置；请设置后重试
@@ -88,9 +88,9 @@ note-secret-prompt-failed = 无法提示输入 `{ $question }`：{ $error }；�
 note-secret-unknown = 没有账号 { $name }；已有账号：{ $known }
 note-plan-unreadable = { $path } 不是保存的计划：{ $error }；请用 `quorate plan -o` 生成
 note-plan-outdated = 计划保存之后主机或文件已有变化：请重新查看 `quorate plan` 并保存
-note-apply-declined = 计划没有得到确认（非交互式会话中请用 --yes）
+note-apply-declined = 计划未得到确认
 note-not-deployable-yet = 无法部署 { $placements }：没有组件监听 `control` 端点的端口，其虚拟 IP 因此没有健康检查。请从该端点去掉 `portsBy: quorate`，或在其上发布一个服务
-note-destroy-yes-file = 这里的 --yes 需要集群的名称。请写成 `quorate destroy { $file } --yes 名称`
+note-destroy-yes-file = 这里的 --yes 需要集群的名称。请写成 `quorate destroy --file { $file } --yes 名称`
 note-destroy-declined = 要卸载 { $cluster }，请输入它的名称，或使用 --yes { $cluster }
 note-selection-unknown = `{ $name }` 不是本集群的组件、主机、步骤或步骤编号；组件（按编号顺序）：{ $components }；主机：{ $hosts }
 note-host-keys-unknown = 无法在非交互式会话中确认未知的 SSH 主机密钥：{ $keys }；请核对指纹后在终端运行，或使用 --accept-new-host-keys
@@ -250,7 +250,7 @@ note-db-order-lags = { $seconds } 秒后 { $host } 仍落后 { $lag } 秒，因�
 note-db-not-replicated = 此命令仅适用于主从复制模式（`database: replication`）：请用 `quorate status` 查看
 note-db-verify-no-copies = 此命令仅适用于由 Quorate 部署的数据库（`single`、`galera` 或 `replication`）
 
-note-restore-declined = 导入线上数据库需要确认，或加 --yes
+note-restore-declined = 导入线上数据库未得到确认
 note-block-without-end = { $path } 中 Quorate 的区块缺少结束行，因此没有改动该文件：请把 `{ $line }` 放回去，位置在您自己添加的行之前
 note-db-fate-loses-etcd = etcd 将失去多数派，恢复之前没有主机接受写入
 note-db-fate-no-etcd = etcd 无响应：恢复多数派之前没有主机能够接管

@@ -36,8 +36,16 @@ next-handover = 下一步：`quorate handover{ $file }` 为平台的安装程序
 handover-written = 已写入（只有您能读取）：{ $files }
 region-nothing = 没有任何数据中心记录只指向本集群的某一台主机。
 region-updated = 这些记录现在指向端点。
-note-region-declined = 更新需要确认：请回答 y，或加上 --yes
+note-region-declined = 更新未得到确认
 note-handover-not-healthy = 安装平台前集群必须处于健康状态。请先处理上面显示的问题，再重新运行
 note-handover-file-differs = { $path } 被编辑过或并非由此生成，未作改动；没有写入任何文件。请把它移走，或用 --output 指定其他目录
 note-handover-password-changed = { $names } 的密码已不是上次应用的那个，平台会得到旧密码；未写入任何文件。请先运行 `quorate apply`：即使没有主机需要更改，它也会保存新密码
 note-handover-not-written = 无法写入 { $path }：{ $error }；请用 --output 指定其他目录
+
+cluster-from-variable = 使用集群 { $cluster }（{ $path }，来自 QUORATE_FILE）
+file-from-variable = 使用 { $path }（来自 QUORATE_FILE）
+note-file-named-twice = 命令行指定了两个集群文件：{ $first } 和 { $second }。请只用 --file 指定一个
+note-file-option-unused = --file 不适用于此命令行。请删去它，或查看该命令的 --help
+note-usage = { $problem }
+note-command-interrupted = 命令已中断
+confirm-needs-yes = 没有终端，无法请求确认。如需确认，请加上 --yes。

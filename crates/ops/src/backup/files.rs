@@ -12,7 +12,7 @@ use super::client::{BackupClient, not_configured, unexpected_reply};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::frontend::Event;
-use crate::preview::Level;
+use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
 #[derive(Clone, Debug)]
@@ -36,6 +36,15 @@ pub struct Restored {
     pub missed: u64,
 }
 
+#[derive(Debug, Serialize)]
+pub struct Verified {
+    pub backup: String,
+    /// Files, directories and links.
+    pub entries: u64,
+    /// Before compression.
+    pub bytes: u64,
+}
+
 /// Creates and verifies a backup.
 pub async fn take(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFiles>, Failure> {
     let mut client = BackupClient::for_files(session, file).await?;
@@ -47,6 +56,21 @@ pub async fn take(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFil
 
 pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFiles>, Failure> {
     request_listing(&mut BackupClient::for_files(session, file).await?, BackupRequest::ListFiles).await
+}
+
+/// Decrypts and reads the whole backup `name`, or `latest`. Nothing is written.
+pub async fn verify(
+    session: &Session,
+    file: &ClusterFile,
+    name: &str,
+    key_file: Option<&Path>,
+) -> Result<Verified, Failure> {
+    let mut client = BackupClient::for_files(session, file).await?;
+    let (identity, backup) = (client.keys(key_file).await?, resolve_name(&mut client, name).await?);
+    match client.request(HostPurpose::Files, BackupRequest::VerifyFiles { backup: backup.clone(), identity }).await? {
+        (_, BackupReply::FilesVerified { entries, bytes }) => Ok(Verified { backup, entries, bytes }),
+        (host, _) => Err(unexpected_reply(&host)),
+    }
 }
 
 /// Restores a backup into a new directory. No existing file is changed.
@@ -65,22 +89,29 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     }
     let mut client = BackupClient::for_files(session, file).await?;
     let identity = client.keys(options.key_file.as_deref()).await?;
-    let mut backup = options.backup.clone();
-    if backup == "latest" {
-        let all = request_listing(&mut client, BackupRequest::ListFiles).await?;
-        let latest = all.iter().max_by_key(|it| (!it.of_another, it.begun_s));
-        // After a total loss, the latest backup belongs to the new, empty cluster.
-        if let Some(other) = all.iter().rfind(|it| it.of_another).filter(|_| latest.is_some_and(|it| !it.of_another)) {
-            session.report(Level::Warning, Note::new("files-of-another").with("name", &other.name));
-        }
-        backup = latest.map_or(backup, |latest| latest.name.clone());
-    }
+    let backup = resolve_name(&mut client, &options.backup).await?;
     let directory = options.directory.clone().unwrap_or_else(|| format!("restored-{backup}"));
+    let note = Note::new("files-restore-preview").with("backup", &backup).with("directory", &directory);
+    session.confirm(&Preview::of(Level::Info, note), Question::Proceed, Note::new("files-restore-declined")).await?;
     let request = BackupRequest::RestoreFiles { backup: backup.clone(), identity, paths, under: directory };
     match client.request(HostPurpose::Files, request).await? {
         (host, BackupReply::FilesRestored { path, missed }) => Ok(Restored { backup, host, path, missed }),
         (host, _) => Err(unexpected_reply(&host)),
     }
+}
+
+/// Resolves `latest`. The host reports an unknown name.
+async fn resolve_name(client: &mut BackupClient<'_>, name: &str) -> Result<String, Failure> {
+    if name != "latest" {
+        return Ok(name.to_owned());
+    }
+    let all = request_listing(client, BackupRequest::ListFiles).await?;
+    let latest = all.iter().max_by_key(|it| (!it.of_another, it.begun_s));
+    // After a total loss, the latest backup belongs to the new, empty cluster.
+    if let Some(other) = all.iter().rfind(|it| it.of_another).filter(|_| latest.is_some_and(|it| !it.of_another)) {
+        client.session.report(Level::Warning, Note::new("files-of-another").with("name", &other.name));
+    }
+    Ok(latest.map_or(name, |latest| &latest.name).to_owned())
 }
 
 pub(crate) async fn request_listing(

@@ -28,11 +28,21 @@ pub struct RestoreOptions {
 
 /// Restores the snapshot, and returns the report of the run in which the other members join.
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Report, Failure> {
+    restore_as(session, file, options, &options.snapshot.display().to_string()).await
+}
+
+/// Like [`restore`]. The preview calls the snapshot `name`.
+pub(super) async fn restore_as(
+    session: &Session,
+    file: &ClusterFile,
+    options: &RestoreOptions,
+    name: &str,
+) -> Result<Report, Failure> {
     let etcd = check_snapshot(file, options)?;
     session.require_applied(file).await?;
     let mode = Mode { approval: Approval::ShowOnly, ..Mode::default() };
     let prepared = boxed(|| PreparedRestore::new(session, file, options.clone(), etcd, mode)).await?;
-    session.confirm_workflow(&preview(file, &prepared)).await?;
+    session.confirm_workflow(&preview(file, &prepared, name)).await?;
     boxed(|| prepared.execute(session, file, vec![])).await
 }
 
@@ -152,14 +162,14 @@ async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Res
     runner::execution::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
 }
 
-fn preview(file: &ClusterFile, prepared: &PreparedRestore) -> Preview {
-    let PreparedRestore { options, etcd, fleet, members, ca_warning, .. } = prepared;
-    let (mut preview, from) = (Preview::default(), &options.snapshot);
+fn preview(file: &ClusterFile, prepared: &PreparedRestore, name: &str) -> Preview {
+    let PreparedRestore { etcd, fleet, members, ca_warning, .. } = prepared;
+    let mut preview = Preview::default();
     if etcd.instance == EtcdInstance::Cluster {
-        preview.add(Level::Info, Note::new("snapshot-restore").with("path", from.display()));
+        preview.add(Level::Info, Note::new("snapshot-restore").with("path", name));
     }
     if etcd.has_kubernetes {
-        preview.add(Level::Info, Note::new("snapshot-restore-kubernetes").with("path", from.display()));
+        preview.add(Level::Info, Note::new("snapshot-restore-kubernetes").with("path", name));
         preview.add_cautions(prepared.minor_version_warning(file));
         let has_volumes = file.cluster.kubernetes.is_some() && file.cluster.storage.is_some();
         preview.add_cautions(has_volumes.then(|| Note::new("kubernetes-restore-volumes")));

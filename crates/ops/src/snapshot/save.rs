@@ -16,7 +16,7 @@ use wire::etcd::snapshot::{EtcdInstance, SnapshotRequest};
 
 use super::checksum::{is_intact, write_failure};
 use super::etcd::EtcdTarget;
-use super::{encryption, kubernetes};
+use super::{Stored, encryption, kubernetes};
 use crate::backup::BackupClient;
 use crate::cluster_file::ClusterFile;
 use crate::connect::RequiredHosts;
@@ -59,15 +59,13 @@ pub async fn save(session: &Session, file: &ClusterFile, kubernetes: bool, to: &
     partial.download(&link, SnapshotRequest::Take(etcd.instance), authorities).await
 }
 
-/// Decrypts the snapshot `name`, or `latest`, from the backup target to the file `to`.
+/// Decrypts a snapshot from the backup target to the file `to`. Also returns the snapshot's name.
 pub async fn fetch(
     session: &Session,
     file: &ClusterFile,
-    kubernetes: bool,
-    name: &str,
-    key_file: Option<&Path>,
+    Stored { name, kubernetes, key_file }: Stored<'_>,
     to: &Path,
-) -> Result<Saved, Failure> {
+) -> Result<(String, Saved), Failure> {
     let etcd = EtcdTarget::select(&file.cluster, kubernetes)?;
     let partial = PartialFile::create(to, etcd)?;
     let mut client = BackupClient::for_snapshots(session, file).await?;
@@ -83,7 +81,7 @@ pub async fn fetch(
     {
         session.report(Level::Warning, Note::new("snapshot-of-another").with("name", &other.name));
     }
-    decrypt_and_download(&mut client, etcd, name, identity, partial).await
+    Ok((name.clone(), decrypt_and_download(&mut client, etcd, name, identity, partial).await?))
 }
 
 /// Like [`fetch`], for a snapshot of Kubernetes whose name is known.

@@ -5,11 +5,18 @@ use std::path::{Path, PathBuf};
 use clap_complete::engine::CompletionCandidate;
 use model::Cluster;
 
-/// The cluster file on the command line, or else `cluster.yaml`.
+use crate::usage::cluster_file;
+
+/// The cluster file on the command line, or else the default one. The line is incomplete, so clap cannot parse it.
 pub fn cluster() -> Option<Cluster> {
-    let is_file = |p: &PathBuf| p.extension().is_some_and(|e| e == "yaml" || e == "yml") && p.is_file();
-    let path = std::env::args_os().skip(1).map(PathBuf::from).rfind(is_file);
-    let text = std::fs::read_to_string(path.as_deref().unwrap_or(Path::new("cluster.yaml"))).ok()?;
+    let args: Vec<_> = std::env::args_os().skip(1).map(PathBuf::from).collect();
+    let is_option = |word: &Path| word == Path::new("--file") || word == Path::new("-f");
+    let separate = args.array_windows().filter(|[option, _]| is_option(option)).map(|[_, path]| path.as_path());
+    let joined = args.iter().filter_map(|arg| arg.to_str()?.strip_prefix("--file=")).map(Path::new);
+    let positional = args.iter().rev().filter(|path| path.extension().is_some_and(|e| e == "yaml" || e == "yml"));
+    let named = separate.chain(joined).chain(positional.map(PathBuf::as_path)).find(|path| path.is_file());
+    let path = named.map(Path::to_owned).or_else(cluster_file::variable);
+    let text = std::fs::read_to_string(path.as_deref().unwrap_or(Path::new(cluster_file::DEFAULT))).ok()?;
     model::parse(&text).ok()
 }
 

@@ -47,6 +47,9 @@ pub struct HandoverArgs {
     /// Skip the confirmation prompt
     #[arg(short, long, requires = "update_region")]
     pub yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -111,7 +114,7 @@ pub struct PlanArgs {
     #[arg(long, value_name = "N")]
     pub from_generation: Option<u64>,
     /// Remove hosts that are no longer in the cluster file
-    #[arg(long, conflicts_with_all = ["output", "json", "only", "except", "numbers", "recover_with"])]
+    #[arg(long, conflicts_with_all = ["output", "only", "except", "numbers", "recover_with"])]
     pub remove_hosts: bool,
     /// Print JSON
     #[arg(long)]
@@ -145,13 +148,13 @@ pub struct ApplyArgs {
     #[arg(long, value_name = "IMAGE|packages")]
     pub engines: Vec<PathBuf>,
     /// Use this bundle's engine image, if it has one, then push the bundle to the bootstrap pair
-    #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["engines", "plan", "json", "only", "except", "numbers"])]
+    #[arg(long, value_name = "BUNDLE", conflicts_with_all = ["engines", "plan", "only", "except", "numbers"])]
     pub from: Option<PathBuf>,
     /// Skip the backup before an upgrade of the platform or a Kubernetes minor version upgrade
     #[arg(long)]
     pub no_backup: bool,
     /// Remove hosts that are no longer in the cluster file
-    #[arg(long, conflicts_with_all = ["plan", "json", "only", "except", "numbers", "recover_with", "from"])]
+    #[arg(long, conflicts_with_all = ["plan", "only", "except", "numbers", "recover_with", "from"])]
     pub remove_hosts: bool,
     /// With --remove-hosts: skip CA rotation, so the removed hosts' certificates stay valid
     #[arg(long, requires = "remove_hosts")]
@@ -208,6 +211,9 @@ pub struct EnginesBuildArgs {
     /// Signing key, generated if missing; defaults to ~/.local/state/quorate/engines.key
     #[arg(long, value_name = "FILE")]
     pub key: Option<PathBuf>,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]

@@ -37,6 +37,14 @@ pub struct FileArgs {
     pub accept_new_host_keys: bool,
 }
 
+/// Scripts can pass `--yes` to every command that changes a cluster, even to one that asks nothing.
+#[derive(Debug, Args)]
+pub struct NoPrompt {
+    /// Accepted for scripts; this command does not ask for confirmation
+    #[arg(long = "yes", short = 'y')]
+    unused_yes: bool,
+}
+
 #[derive(Debug, Args)]
 pub struct LockArgs {
     /// Proceed even if another run holds the lock. For an emergency during a run that is stuck

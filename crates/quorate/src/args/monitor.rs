@@ -109,4 +109,7 @@ pub struct AlertsArgs {
     /// The cluster file
     #[arg(value_name = "CLUSTER.YAML", default_value = "cluster.yaml")]
     pub file: PathBuf,
+    /// Print JSON; the rules are JSON in any case
+    #[arg(long)]
+    pub json: bool,
 }

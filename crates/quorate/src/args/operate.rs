@@ -6,12 +6,14 @@ use clap::{Args, Subcommand};
 use clap_complete::engine::ArgValueCandidates;
 
 use super::complete;
-use super::{FileArgs, LockArgs};
+use super::{FileArgs, LockArgs, NoPrompt};
+use crate::commands::backup::legacy;
+use crate::usage::cluster_file;
 
 #[derive(Debug, Args)]
 pub struct ExecArgs {
-    /// The cluster file
-    #[arg(long, short, value_name = "CLUSTER.YAML", default_value = "cluster.yaml")]
+    #[arg(long, short, value_name = "CLUSTER.YAML", help = cluster_file::HELP)]
+    #[arg(default_value = cluster_file::DEFAULT, hide_default_value = true)]
     pub file: PathBuf,
     #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub host: String,
@@ -53,6 +55,11 @@ pub enum NodeAction {
         roles: CommaList,
         #[command(flatten)]
         file: FileArgs,
+        #[command(flatten)]
+        no_prompt: NoPrompt,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Move the cluster to the host addresses in the file, keeping all data
     Readdress(super::ReaddressArgs),
@@ -75,6 +82,11 @@ pub enum NodeAction {
         lock: LockArgs,
         #[command(flatten)]
         file: FileArgs,
+        #[command(flatten)]
+        no_prompt: NoPrompt,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Rolling reboot: drain and reboot one host at a time, waiting for each to rejoin
     Reboot {
@@ -86,6 +98,9 @@ pub enum NodeAction {
         yes: bool,
         #[command(flatten)]
         file: FileArgs,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Allow drained hosts to take active roles again
     Undrain {
@@ -94,6 +109,11 @@ pub enum NodeAction {
         hosts: CommaList,
         #[command(flatten)]
         file: FileArgs,
+        #[command(flatten)]
+        no_prompt: NoPrompt,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Confirm that a Kubernetes node is powered off, so that its pods and volumes move to other nodes
     Fence {
@@ -105,6 +125,9 @@ pub enum NodeAction {
         yes: bool,
         #[command(flatten)]
         file: FileArgs,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Check whether hosts can be stopped without an outage: exit with 0 if so, otherwise with 1 and the impact
     OkToStop {
@@ -113,6 +136,9 @@ pub enum NodeAction {
         hosts: CommaList,
         #[command(flatten)]
         file: FileArgs,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Drain hosts, uninstall their components, and remove them from the cluster and its file
     Remove(RemoveArgs),
@@ -147,6 +173,9 @@ pub struct CleanArgs {
     /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -171,6 +200,9 @@ pub struct UpgradeArgs {
     /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -198,6 +230,9 @@ pub enum MaintenanceAction {
         lock: LockArgs,
         #[command(flatten)]
         file: FileArgs,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Return hosts to service and re-enable their alerts
     Exit {
@@ -206,6 +241,11 @@ pub enum MaintenanceAction {
         hosts: CommaList,
         #[command(flatten)]
         file: FileArgs,
+        #[command(flatten)]
+        no_prompt: NoPrompt,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
 }
 
@@ -217,25 +257,8 @@ pub struct SnapshotArgs {
 
 #[derive(Debug, Subcommand)]
 pub enum SnapshotAction {
-    /// List the snapshots stored with the backups
-    List {
-        #[command(flatten)]
-        file: FileArgs,
-        /// Use the Kubernetes etcd instead of the cluster's coordination etcd
-        #[arg(long)]
-        kubernetes: bool,
-        /// Print JSON
-        #[arg(long)]
-        json: bool,
-    },
-    /// Take a snapshot of each etcd cluster and store it with the backups
-    Take {
-        #[command(flatten)]
-        file: FileArgs,
-        /// Fail if the cluster has no Kubernetes; its etcd is included even without this flag
-        #[arg(long)]
-        kubernetes: bool,
-    },
+    #[command(flatten)]
+    Legacy(legacy::Snapshot),
     /// Save a snapshot to a local file in the standard etcd format
     Save {
         /// Output file; must not exist
@@ -243,7 +266,7 @@ pub enum SnapshotAction {
         to: PathBuf,
         #[command(flatten)]
         file: FileArgs,
-        /// Download this stored snapshot (a name from `snapshot list`, or `latest`) instead of taking a new one
+        /// Download this stored snapshot (a name from `backup list etcd`, or `latest`) instead of taking a new one
         #[arg(long, value_name = "SNAPSHOT")]
         backup: Option<String>,
         /// Backup key file, if neither the cluster nor this machine has the key
@@ -252,8 +275,11 @@ pub enum SnapshotAction {
         /// Use the Kubernetes etcd instead of the cluster's coordination etcd
         #[arg(long)]
         kubernetes: bool,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
-    /// Restore all etcd members from a snapshot; database contents are not affected
+    /// Restore all etcd members from a snapshot file; database contents are not affected
     Restore {
         /// Snapshot file from `quorate snapshot save` or etcdctl
         #[arg(value_name = "FILE")]
@@ -269,6 +295,9 @@ pub enum SnapshotAction {
         /// Skip the confirmation prompt
         #[arg(long, short)]
         yes: bool,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
 }
 
@@ -301,6 +330,9 @@ pub struct RemovalArgs {
     /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -342,6 +374,9 @@ pub enum SecretAction {
         name: String,
         #[command(flatten)]
         file: FileArgs,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Rotate passwords, the backup key or the certificate authorities (CAs) of a running cluster
     Rotate {
@@ -352,5 +387,8 @@ pub enum SecretAction {
         yes: bool,
         #[command(flatten)]
         file: FileArgs,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
 }

@@ -47,4 +47,7 @@ pub struct RelocateArgs {
     pub hold_at: Option<String>,
     #[command(flatten)]
     pub file: FileArgs,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }

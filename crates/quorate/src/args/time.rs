@@ -1,4 +1,4 @@
-//! Times on the command line, as `journalctl` and `db restore --until` accept them. They are UTC unless they have an offset.
+//! Times on the command line, as `journalctl` and `backup restore db --until` accept them. They are UTC unless they have an offset.
 
 use messages::Texts;
 use wire::backup::RecoveryTarget;
@@ -79,7 +79,7 @@ fn decimal_to_ms(number: &str, unit_ms: i64) -> Option<i64> {
     whole.parse::<i64>().ok()?.checked_mul(unit_ms)?.checked_add(thousandths * unit_ms / 1000)
 }
 
-/// Completes an omitted date, time or seconds, so that the parser of `db restore --until` can validate the result.
+/// Completes an omitted date, time or seconds, so that the parser of `backup restore db --until` can validate the result.
 fn timestamp(text: &str, midnight: i64) -> Option<i64> {
     let date_of = |at_ms: i64| backup::format_time(at_ms / SECOND).get(..10).map(str::to_owned);
     let (first, rest) = text.split_once([' ', 'T']).unwrap_or((text, ""));

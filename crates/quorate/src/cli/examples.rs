@@ -69,8 +69,8 @@ pub const EXEC: &str = "Examples:
 pub const DB: &str = "Examples:
   # Make node2 the primary
   quorate db switchover --to node2
-  # Recover a schema to a point in time, under a new name
-  quorate db restore latest --until '2026-11-20 14:05:00' --schema shop --as shop_old";
+  # Find out when a table was dropped
+  quorate db search --table shop.orders";
 
 pub const SECRET: &str = "Examples:
   # Rotate the certificate authorities

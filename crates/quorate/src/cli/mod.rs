@@ -53,7 +53,7 @@ pub enum Command {
     /// Put hosts into maintenance, or return them to service
     #[command(after_help = examples::MAINTENANCE)]
     Maintenance(MaintenanceArgs),
-    /// List and restart the instances of your services
+    /// List, restart, stop and start the instances of services
     #[command(subcommand, after_help = examples::SERVICE)]
     Service(crate::commands::service::Action),
     /// Show health, remaining failure tolerance and problems
@@ -81,13 +81,16 @@ pub enum Command {
     /// Run a command as root on a host
     #[command(after_help = examples::EXEC)]
     Exec(ExecArgs),
-    /// Manage the database: status, switchover, backup, restore, import
+    /// Manage the database: status, switchover, import
     #[command(after_help = examples::DB)]
     Db(DbArgs),
-    /// Save and restore etcd snapshots
+    /// Create, list, verify and restore backups of the database, files and etcd
+    #[command(subcommand, after_help = crate::commands::backup::EXAMPLES)]
+    Backup(crate::commands::backup::Action),
+    /// Save an etcd snapshot to a local file, or restore one from it
     Snapshot(SnapshotArgs),
     /// Back up and restore the shared storage
-    #[command(subcommand)]
+    #[command(subcommand, hide = true)]
     Storage(crate::commands::storage::Action),
     /// Show generated passwords; rotate passwords, keys and CAs
     #[command(after_help = examples::SECRET)]

@@ -20,7 +20,7 @@ use crate::{exit, render};
 
 pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) =
-        terminal::open(&args.file, View { yes: args.yes, json: args.json, details: args.details }, texts)?;
+        terminal::open_for_review(&args.file, View { yes: args.yes, json: args.json, details: args.details }, texts)?;
     let run = RunOptions {
         steps: args.select.filter(),
         saved_plan: args.plan.as_deref().map(|path| files::read_json(path, "plan-unreadable")).transpose()?,
@@ -39,6 +39,11 @@ pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     } else {
         ops::apply::apply(&session, &file, &run).await?
     };
+    match &outcome {
+        Outcome::Applied(report) | Outcome::Pushed(report, _) => render::result(report),
+        Outcome::Removed(removed) => render::result(removed),
+        Outcome::Cancelled => render::failure::interrupted_json(texts),
+    }
     Ok(match outcome {
         Outcome::Applied(report) => {
             if !args.json && report.is_complete() && !report.outcomes.is_empty() {

@@ -6,10 +6,9 @@ use std::process::ExitCode;
 use clap::{Args, Subcommand};
 use messages::Texts;
 use ops::Failure;
-use ops::registry::{self, PushOptions};
-use wire::Note;
+use ops::registry::{self, PairStatus, PushOptions};
 
-use crate::args::FileArgs;
+use crate::args::{FileArgs, NoPrompt};
 use crate::terminal::{self, View, block_on};
 use crate::{exit, render};
 
@@ -47,9 +46,9 @@ pub enum Action {
         json: bool,
     },
     /// Switch the bootstrap endpoint to the standby
-    Switch(FileArgs),
+    Switch(SwitchArgs),
     /// Switch the bootstrap endpoint back to the primary
-    Failback(FileArgs),
+    Failback(SwitchArgs),
     #[command(flatten)]
     Hook(crate::linux::BootstrapHook),
 }
@@ -64,6 +63,20 @@ pub struct UpdateArgs {
     /// Skip the confirmation prompt for removed images and files
     #[arg(long, short)]
     yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct SwitchArgs {
+    #[command(flatten)]
+    file: FileArgs,
+    #[command(flatten)]
+    no_prompt: NoPrompt,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
 }
 
 pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -79,33 +92,37 @@ pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
             let (session, file) = terminal::open(&how.file, View::yes(how.yes), texts)?;
             block_on(registry::roll_back(&session, &file, how.only.as_deref()))?
         }
-        Action::Switch(file) | Action::Failback(file) => {
-            let (session, file) = terminal::open(file, View::default(), texts)?;
+        Action::Switch(args) | Action::Failback(args) => {
+            let (session, file) = terminal::open(&args.file, View::default(), texts)?;
             let survey = block_on(registry::switch(&session, &file, matches!(action, Action::Switch(_))))?;
             render::registry::show_status(&survey, texts);
             survey
         }
         Action::Hook(hook) => return crate::linux::run_bootstrap_hook(hook),
     };
+    render::result(&to_json(&survey, texts));
     Ok(exit::of_registry(&survey))
 }
 
 async fn status(args: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(args, View::json(json), texts)?;
     let survey = registry::status(&session, &file, verify).await?;
-    if !json {
+    if json {
+        render::json(&to_json(&survey, texts));
+    } else {
         render::registry::show_status(&survey, texts);
-        return Ok(exit::of_registry(&survey));
     }
-    let note_json =
-        |note: &Note| serde_json::json!({ "code": note.code, "args": note.args, "message": texts.note(note) });
-    let mut document = serde_json::to_value(&survey).unwrap_or_default();
+    Ok(exit::of_registry(&survey))
+}
+
+fn to_json(survey: &PairStatus, texts: &Texts) -> serde_json::Value {
+    let note_json = |note| render::note_json(note, texts);
+    let mut document = serde_json::to_value(survey).unwrap_or_default();
     document["faults"] = survey
         .faults
         .iter()
         .map(|(hosts, note)| serde_json::json!({ "hosts": hosts, "note": note_json(note) }))
         .collect();
     document["remarks"] = survey.remarks.iter().map(note_json).collect();
-    render::json(&document);
-    Ok(exit::of_registry(&survey))
+    document
 }

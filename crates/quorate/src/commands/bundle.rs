@@ -38,6 +38,9 @@ pub enum Action {
         /// Signing key, generated if missing; defaults to ~/.local/state/quorate/bundle.key
         #[arg(long, value_name = "FILE")]
         key: Option<PathBuf>,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Verify a bundle's signature and all its content
     Verify {
@@ -46,6 +49,9 @@ pub enum Action {
         /// Require a signature from this signer
         #[arg(long, value_name = "SIGNER")]
         signer: Option<String>,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// List a bundle's contents with the names that the bootstrap pair serves them under
     Inspect {
@@ -84,22 +90,24 @@ fn open(path: &Path, signer: Option<&str>) -> Result<Bundle, Failure> {
 
 pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
     match action {
-        Action::Create { recipe, output, arch, from, part_size, key } => {
+        Action::Create { recipe, output, arch, from, part_size, key, .. } => {
             let base = from.as_deref().map(|path| open(path, None)).transpose()?;
             let key =
                 key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("bundle.key"));
             let (created, is_trusted) = create(recipe, arch, (output, *part_size), base.as_ref(), &key, texts)?;
+            render::result(&summary_json(&created));
             created.files().iter().for_each(|path| println!("{}", path.display()));
             print_summary(&created, texts);
             show_signer(&created, if is_trusted { "bundle-signer-trusted" } else { "bundle-signer" }, texts);
         }
-        Action::Verify { bundle, signer } => {
+        Action::Verify { bundle, signer, .. } => {
             if signer.as_deref().is_some_and(|signer| !signer::is_signer(signer)) {
                 return Err(Failure::input(Note::new("bundle-no-signer")));
             }
             let opened = open(bundle, signer.as_deref())?;
             let refused = |why| Note::new("bundle-refused").with("path", bundle.display()).with_note("why", &why);
             let bytes = opened.verify().map_err(|why| Failure::input(refused(why)))?;
+            render::result(&summary_json(&opened));
             println!("{GOOD}✔{GOOD:#} {}", texts.get("bundle-verified", &[("size", format_size(bytes))]));
             print_summary(&opened, texts);
             if signer.is_some() {
@@ -183,6 +191,14 @@ fn create(
         let input_errors =
             [code::BUNDLE_EXISTS, code::BUNDLE_MIRROR, code::BUNDLE_NO_PLACE, code::BUNDLE_FORMER_SIGNER];
         if input_errors.contains(&last.code.as_str()) { Failure::input(last) } else { Failure::failed(last) }
+    })
+}
+
+fn summary_json(bundle: &Bundle) -> serde_json::Value {
+    let paths = Vec::from_iter(bundle.files().iter().map(|path| path.display().to_string()));
+    serde_json::json!({
+        "name": bundle.name, "createdS": bundle.created_s, "signer": bundle.signer, "paths": paths,
+        "bytes": bundle.total_blob_size(),
     })
 }
 

@@ -15,17 +15,7 @@ use crate::terminal::{self, View};
 use crate::{exit, render};
 
 pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let result = check(args, texts);
-    if let Err(failure) = &result
-        && args.json
-    {
-        render::failure::json(failure, texts);
-    }
-    result
-}
-
-fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (session, mut file) = terminal::open(&args.file, View::json(args.json), texts)?;
+    let (session, mut file) = terminal::open_for_review(&args.file, View::json(args.json), texts)?;
     if args.hosts {
         return terminal::block_on(check_hosts(args, &session, &file, texts));
     }
@@ -38,6 +28,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     }
     let (refused, mut local_warnings) = local_findings(&session, &file.cluster, texts);
     local_warnings.extend(report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts));
+    local_warnings.extend(components::database_backup_warning(&file.cluster).map(|note| texts.note(&note)));
     local_warnings.extend(uploads.missing().map(|note| texts.note(&note)));
     let missing_notes = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
     local_warnings.extend(missing_notes.iter().flatten().chain(&release_notes).map(|note| texts.note(note)));
@@ -53,7 +44,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         if !warnings.is_empty() {
             document["warnings"] = warnings.into();
         }
-        println!("{document}");
+        crate::output::document(document);
     } else if refused {
         render::file::show_warnings(&local_warnings, texts);
         println!("{}", texts.get("file-not-deployable", &[("cluster", file.cluster.name.clone())]));
@@ -74,7 +65,7 @@ async fn check_hosts(
     let findings = ops::preflight::check_hosts(session, file, &args.engines).await?;
     let worst = findings.iter().map(|f| f.severity).min();
     if args.json {
-        render::findings_json(&findings, texts);
+        render::json(&render::findings_json(&findings, texts));
     } else {
         render::findings(&file.cluster, &findings, texts);
         if worst != Some(Severity::Error) {

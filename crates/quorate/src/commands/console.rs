@@ -19,7 +19,7 @@ pub const EXAMPLES: &str = "Examples:
   # Design a cluster; the file need not exist yet
   quorate console
   # Use a fixed port, for an SSH tunnel
-  quorate console --port 9350 shop.yaml";
+  quorate console --port 9350 --file shop.yaml";
 
 #[derive(Debug, Args)]
 pub struct ConsoleArgs {

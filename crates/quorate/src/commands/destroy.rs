@@ -50,6 +50,14 @@ fn show(results: &UninstallResults, json: bool, texts: &Texts) -> bool {
     results.values().all(Result::is_ok)
 }
 
+fn to_json(results: &UninstallResults) -> serde_json::Value {
+    let outcomes = results.iter().map(|(host, outcome)| match outcome {
+        Ok((removed, kept)) => (host.to_string(), serde_json::json!({ "removed": removed, "kept": kept })),
+        Err(note) => (host.to_string(), serde_json::json!({ "failed": note })),
+    });
+    outcomes.collect()
+}
+
 pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // In other commands `--yes` takes no value. Cluster names contain no dot, so this is a file name.
     if let Some(file) = args.yes.as_ref().filter(|given| given.contains('.')) {
@@ -65,20 +73,7 @@ pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure>
         None => String::new(),
     };
     let destroyed = ops::destroy::destroy(&session, &file, &confirmation, args.delete_data).await?;
-    if args.json {
-        let document: BTreeMap<_, _> = destroyed
-            .hosts
-            .iter()
-            .map(|(h, o)| {
-                let value = match o {
-                    Ok((removed, kept)) => serde_json::json!({ "removed": removed, "kept": kept }),
-                    Err(note) => serde_json::json!({ "failed": note }),
-                };
-                (h.to_string(), value)
-            })
-            .collect();
-        render::json(&document);
-    }
+    render::result(&to_json(&destroyed.hosts));
     show(&destroyed.hosts, args.json, texts);
     for (host, note) in &destroyed.unreachable {
         eprintln!("{}", report::run::skipped_host(host, note, texts));
@@ -90,6 +85,7 @@ pub async fn clean(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure>
     let host = ops::node::NewHost::parse(&args.host)?;
     let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
     let results = ops::destroy::clean(&session, &file, &host, args.delete_data).await?;
+    render::result(&to_json(&results));
     if results.is_empty() {
         let arguments = [("host", host.name.0), ("cluster", file.cluster.name.clone())];
         println!("{}", texts.get("node-clean-nothing", &arguments));
@@ -98,7 +94,7 @@ pub async fn clean(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure>
             println!("{}", texts.get("node-clean-data-stay", &[("path", path)]));
         }
     }
-    Ok(ExitCode::from(if show(&results, false, texts) { exit::DONE } else { exit::FAILED }))
+    Ok(ExitCode::from(if show(&results, args.json, texts) { exit::DONE } else { exit::FAILED }))
 }
 
 #[cfg(test)]

@@ -7,11 +7,12 @@ use messages::Texts;
 use ops::Failure;
 use ops::kubeconfig::{self, Access};
 use pki::kubernetes::LEAF_DAYS;
+use secret::Secret;
 use wire::Note;
 use wire::kubernetes::AccessGrant;
 use wire::text::printable;
 
-use crate::args::FileArgs;
+use crate::args::{FileArgs, NoPrompt};
 use crate::render;
 use crate::terminal::{self, View};
 
@@ -37,8 +38,10 @@ pub struct KubeconfigArgs {
     /// Revoke the user kubeconfig with this ID
     #[arg(long, value_name = "ID", conflicts_with_all = ["days", "user", "role", "namespace"])]
     revoke: Option<String>,
-    /// Print the list as JSON
-    #[arg(long, requires = "list", conflicts_with_all = ["days", "user", "revoke"])]
+    #[command(flatten)]
+    no_prompt: NoPrompt,
+    /// Print JSON
+    #[arg(long)]
     json: bool,
 }
 
@@ -69,19 +72,27 @@ pub async fn run(args: &KubeconfigArgs, texts: &Texts) -> Result<ExitCode, Failu
     let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
     let describe =
         |note: Note, grant: &AccessGrant| texts.note(&note.with("id", &grant.id).with("user", printable(&grant.user)));
+    let print = |text: &Secret, grant: Option<&AccessGrant>| {
+        if args.json {
+            render::json(&serde_json::json!({ "kubeconfig": text.expose(), "grant": grant }));
+        } else {
+            print!("{}", text.expose());
+        }
+    };
     if args.list {
         let grants = kubeconfig::list(&session, &file).await?;
         if args.json { render::json(&grants) } else { show(grants, texts) }
     } else if let Some(id) = &args.revoke {
         let grant = kubeconfig::revoke(&session, &file, id).await?;
+        render::result(&grant);
         println!("{}", describe(Note::new("kubeconfig-revoked"), &grant));
     } else if let Some((user, role)) = args.user.clone().zip(args.role.clone()) {
         let access = Access { user, role, namespace: args.namespace.clone() };
         let (grant, text) = kubeconfig::create(&session, &file, access, args.days).await?;
-        print!("{}", text.expose());
+        print(&text, Some(&grant));
         eprintln!("{}", describe(Note::new("kubeconfig-issued"), &grant));
     } else {
-        print!("{}", kubeconfig::admin(&session, &file, args.days).await?.expose());
+        print(&kubeconfig::admin(&session, &file, args.days).await?, None);
     }
     Ok(ExitCode::SUCCESS)
 }

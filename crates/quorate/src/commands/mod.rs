@@ -2,6 +2,7 @@
 
 pub mod alerts;
 pub mod apply;
+pub mod backup;
 pub mod bootstrap;
 pub mod bundle;
 mod bundle_input;

@@ -8,6 +8,7 @@ use ops::maintenance::Purpose;
 use ops::node::{NewHost, RemoveOptions};
 use ops::run::RunOptions;
 use ops::{Failure, comma_separated};
+use serde_json::json;
 use wire::Note;
 
 use super::{destroy, host_args, maintenance, plan};
@@ -17,21 +18,22 @@ use crate::{exit, render};
 
 pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
-        NodeAction::Add { hosts, roles, file } => return add(&hosts.0, &roles.0, &file, texts).await,
+        NodeAction::Add { hosts, roles, file, .. } => return add(&hosts.0, &roles.0, &file, texts).await,
         NodeAction::Readdress(args) => return super::readdress_rename::readdress(args, texts).await,
         NodeAction::Rename(args) => return super::readdress_rename::rename(args, texts).await,
         NodeAction::Clean(args) => return destroy::clean(&args, texts).await,
         NodeAction::Remove(args) => {
             let hosts = host_args::parse_names(&args.hosts.0, &args.removal.file.file)?;
             let (session, file) = terminal::open(&args.removal.file, View::yes(args.removal.yes), texts)?;
-            return Ok(exit::of_removal(
-                &ops::node::remove(&session, &file, &hosts, options(&args.removal, vec![])).await?,
-            ));
+            let removed = ops::node::remove(&session, &file, &hosts, options(&args.removal, vec![])).await?;
+            render::result(&removed);
+            return Ok(exit::of_removal(&removed));
         }
         NodeAction::Replace { host, successor, engines, removal } => {
             let (session, file) = terminal::open(&removal.file, View::yes(removal.yes), texts)?;
             let (host, successor) = (model::HostName(host), NewHost::parse(&successor)?);
             let removed = ops::node::replace(&session, &file, &host, &successor, options(&removal, engines)).await?;
+            render::result(&removed);
             return Ok(exit::of_removal(&removed));
         }
         NodeAction::List { json, file } => {
@@ -43,23 +45,27 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 render::status::hosts(&health, texts);
             }
         }
-        NodeAction::Drain { hosts, lock, file } => {
+        NodeAction::Drain { hosts, lock, file, .. } => {
             maintenance::enter(&hosts.0, &file, &lock, Purpose::Drain, texts).await?
         }
-        NodeAction::Undrain { hosts, file } => maintenance::exit(&hosts.0, &file, Purpose::Drain, texts).await?,
-        NodeAction::Fence { host, yes, file } => {
+        NodeAction::Undrain { hosts, file, .. } => maintenance::exit(&hosts.0, &file, Purpose::Drain, texts).await?,
+        NodeAction::Fence { host, yes, file, .. } => {
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;
-            ops::node::fence(&session, &file, &model::HostName(host)).await?;
+            ops::node::fence(&session, &file, &host.as_str().into()).await?;
+            render::result(&json!({ "host": host }));
         }
-        NodeAction::Reboot { hosts, yes, file } => {
+        NodeAction::Reboot { hosts, yes, file, .. } => {
             let hosts = host_args::parse_names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;
-            ops::reboot::reboot(&session, &file, &hosts).await?;
+            let health = ops::reboot::reboot(&session, &file, &hosts).await?;
+            render::result(&json!({ "hosts": hosts, "health": health }));
         }
-        NodeAction::OkToStop { hosts, file } => {
+        NodeAction::OkToStop { hosts, file, .. } => {
             let hosts = host_args::parse_names(&hosts.0, &file.file)?;
             let (session, file) = terminal::open(&file, View::default(), texts)?;
             let impact = ops::maintenance::ok_to_stop(&session, &file, &hosts).await?;
+            let notes = Vec::from_iter(impact.notes.iter().map(|note| render::note_json(note, texts)));
+            render::result(&json!({ "hosts": hosts, "impact": notes }));
             let verdict = if impact.notes.is_empty() { "node-ok-to-stop" } else { "node-ok-to-stop-with-impact" };
             println!("{}", texts.get(verdict, &[("hosts", comma_separated(&hosts))]));
         }
@@ -82,6 +88,7 @@ async fn add(specs: &[String], roles: &[String], args: &FileArgs, texts: &Texts)
     let hosts = specs.iter().map(|host| NewHost::parse(host)).collect::<Result<Vec<_>, _>>()?;
     let (next, planned) = ops::node::add(&session, &file, &hosts, &roles).await?;
     plan::show(&next, &planned, false, true, texts)?;
+    render::result(&planned.plan);
     eprintln!("{}", texts.get("node-added", &[("path", file.path.display().to_string())]));
     Ok(plan::exit_code(&planned))
 }

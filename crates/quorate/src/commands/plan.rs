@@ -13,7 +13,7 @@ use crate::terminal::{self, View};
 use crate::{exit, render};
 
 pub async fn run(args: PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (session, file) = terminal::open(&args.file, View::default(), texts)?;
+    let (session, file) = terminal::open_for_review(&args.file, View::default(), texts)?;
     let (steps, recover_with) = (args.select.filter(), args.recover_with.map(HostName));
     let options = RunOptions {
         steps,
@@ -22,15 +22,19 @@ pub async fn run(args: PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         engines: args.engines,
         ..RunOptions::default()
     };
-    let whole_file = !args.json && args.output.is_none() && args.select.is_empty();
+    let whole_file = (!args.json || args.remove_hosts) && args.output.is_none() && args.select.is_empty();
     let planned = match ops::plan::plan(&session, &file, &options).await {
         Err(refusal) if whole_file && ops::node::only_drops_hosts(&refusal) => {
             let Some(preview) = ops::node::preview_dropped(&session, &file, options).await? else {
                 return Err(refusal);
             };
-            render::preview::show(&preview, false, args.details, texts);
+            render::preview::show(&preview, args.details, texts);
             // The command still fails unless the operator confirms the removal with `--remove-hosts`.
-            return if args.remove_hosts { Ok(ExitCode::SUCCESS) } else { Err(refusal) };
+            if !args.remove_hosts {
+                return Err(refusal);
+            }
+            render::result(&preview);
+            return Ok(ExitCode::SUCCESS);
         }
         other => other?,
     };

@@ -11,9 +11,10 @@ use ops::platform::login::{self, Administrator};
 use ops::platform::restore::{self, RestoreOptions};
 use serde_json::json;
 
-use crate::args::FileArgs;
+use crate::args::{FileArgs, NoPrompt};
 use crate::render;
 use crate::terminal::{self, View};
+use crate::usage::cluster_file;
 
 #[derive(Debug, Subcommand)]
 pub enum Action {
@@ -27,6 +28,8 @@ pub enum Action {
         /// Print JSON
         #[arg(long)]
         json: bool,
+        #[command(flatten)]
+        no_prompt: NoPrompt,
     },
     /// Return the platform to a backup set, such as the one from before an upgrade
     Restore(RestoreArgs),
@@ -61,13 +64,10 @@ pub struct RestoreArgs {
 
 pub async fn run(action: Action, texts: &Texts) -> Result<ExitCode, Failure> {
     match action {
-        Action::Backup { file, list, json } => {
+        Action::Backup { file, list, json, .. } => {
             let (session, file) = terminal::open(&file, View::json(json), texts)?;
             if !list {
-                let set = backup_sets::take(&session, &file).await?;
-                if json {
-                    render::json(&set);
-                }
+                render::result(&backup_sets::take(&session, &file).await?);
             } else if json {
                 render::json(&json!({ "sets": backup_sets::list(&session, &file).await? }));
             } else {
@@ -75,9 +75,9 @@ pub async fn run(action: Action, texts: &Texts) -> Result<ExitCode, Failure> {
             }
         }
         Action::Restore(mut args) => {
-            // Both positional arguments are optional, and set names contain no dot or slash.
+            // Both positional arguments are optional.
             let is_default_file = args.file.file.as_os_str() == "cluster.yaml";
-            if let Some(path) = args.set.take_if(|arg| is_default_file && arg.contains(['.', '/'])) {
+            if let Some(path) = args.set.take_if(|arg| is_default_file && cluster_file::has_path_characters(arg)) {
                 args.file.file = path.into();
             }
             let (session, file) = terminal::open(&args.file, View { yes: args.yes, ..View::json(args.json) }, texts)?;

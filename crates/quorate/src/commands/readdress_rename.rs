@@ -9,8 +9,8 @@ use ops::node::ReaddressOptions;
 use ops::run::RunOptions;
 
 use crate::args::{ReaddressArgs, RelocateArgs, RenameArgs};
-use crate::exit;
 use crate::terminal::{self, View};
+use crate::{exit, render};
 
 impl RelocateArgs {
     fn options(&self) -> Result<ReaddressOptions, Failure> {
@@ -29,12 +29,16 @@ pub async fn readdress(args: ReaddressArgs, texts: &Texts) -> Result<ExitCode, F
     options.without = args.without.into_iter().map(HostName).collect();
     options.run.recover_with = args.recover_with.map(HostName);
     let (session, file) = terminal::open(&args.common.file, args.common.view(), texts)?;
-    Ok(exit::of_run(&ops::node::readdress(&session, &file, &options).await?))
+    let report = ops::node::readdress(&session, &file, &options).await?;
+    render::result(&report);
+    Ok(exit::of_run(&report))
 }
 
 pub async fn rename(args: RenameArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let options = args.common.options()?;
     let (session, file) = terminal::open(&args.common.file, args.common.view(), texts)?;
     let (host, name) = (HostName(args.host), HostName(args.name));
-    Ok(exit::of_run(&ops::node::rename(&session, &file, (&host, &name), &options).await?))
+    let report = ops::node::rename(&session, &file, (&host, &name), &options).await?;
+    render::result(&report);
+    Ok(exit::of_run(&report))
 }

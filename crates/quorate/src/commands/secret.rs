@@ -7,18 +7,25 @@ use ops::Failure;
 use ops::rotation::RotateOptions;
 
 use crate::args::{RotateArgs, SecretAction, SecretArgs};
+use crate::render;
 use crate::terminal::{self, View};
 
 pub async fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
-        SecretAction::Show { name, file } => {
+        SecretAction::Show { name, file, json } => {
             let (session, file) = terminal::open(&file, View::default(), texts)?;
-            println!("{}", ops::secrets::show(&session, &file, &name).await?.expose());
+            let secret = ops::secrets::show(&session, &file, &name).await?;
+            if json {
+                render::json(&serde_json::json!({ "name": name, "value": secret.expose() }));
+            } else {
+                println!("{}", secret.expose());
+            }
         }
         SecretAction::Rotate {
             what: RotateArgs { account, backup_key, encryption_key, authorities, keep_outside, all },
             yes,
             file,
+            ..
         } => {
             let (session, file) = terminal::open(&file, View::yes(yes), texts)?;
             let options = RotateOptions {
@@ -30,7 +37,7 @@ pub async fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 keep_external_root: keep_outside,
                 unattended: yes,
             };
-            ops::rotation::rotate(&session, &file, &options).await?;
+            render::result(&ops::rotation::rotate(&session, &file, &options).await?);
         }
     }
     Ok(ExitCode::SUCCESS)

@@ -31,7 +31,12 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if !args.open_psa.is_empty() {
         let trees = trees(&cluster, &without)?;
         let trees: Vec<_> = trees.iter().map(|(_, t)| &t.tree).collect();
-        print!("{}", survival::open_psa::write(&trees));
+        let text = survival::open_psa::write(&trees);
+        if args.json {
+            render::json(&serde_json::json!({ "text": text }))
+        } else {
+            print!("{text}")
+        }
         return Ok(ExitCode::SUCCESS);
     }
     let order = args.order.map(usize::from);

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use clap::{Subcommand, ValueEnum};
+use clap::Subcommand;
 use ops::Failure;
 use wire::history::{Action, Event};
 
@@ -54,12 +54,6 @@ pub enum HostCommand {
         #[arg(long)]
         config: PathBuf,
     },
-    /// Look after this host's backups: what its timers run
-    #[command(hide = true)]
-    Backup {
-        #[arg(value_enum)]
-        work: BackupWork,
-    },
     /// Carry out a database import while this host is the writer
     #[command(hide = true)]
     ImportWorker,
@@ -75,19 +69,6 @@ pub enum HostCommand {
     /// Ask the agent for a verdict
     #[command(hide = true)]
     Verdict { name: String },
-}
-
-/// What a host's timers do for its backups.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub enum BackupWork {
-    /// Back the shared files up, if that is due
-    Files,
-    /// Make a backup, if it is this host's turn
-    Take,
-    /// Bring binary logs over
-    Ship,
-    /// Take snapshots of etcd, if they are due
-    Snapshots,
 }
 
 pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
@@ -124,12 +105,6 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
             agent::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
-        HostCommand::Backup { work: BackupWork::Take } => Ok(host_backup::run_backup_timer()),
-        HostCommand::Backup { work: BackupWork::Files } => {
-            Ok(host_backup::run_files_timer(host_storage::glusterfs::peers::ensure_current))
-        }
-        HostCommand::Backup { work: BackupWork::Snapshots } => Ok(host_backup::run_snapshot_timer()),
-        HostCommand::Backup { work: BackupWork::Ship } => Ok(host_backup::run_archive_timer()),
         HostCommand::ImportWorker => {
             init_logging();
             host_import::run_worker().map_err(|e| Failure::failed(e.to_string()))?;

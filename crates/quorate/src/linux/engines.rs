@@ -13,7 +13,7 @@ use crate::commands::engines::show;
 use crate::{render, terminal};
 
 pub fn build_engines(args: &EnginesBuildArgs, texts: &Texts) -> Result<(), Failure> {
-    let EnginesBuildArgs { output, arch, clusters, release, sources, key } = args;
+    let EnginesBuildArgs { output, arch, clusters, release, sources, key, .. } = args;
     let default_name = || arch.map_or_else(|| "quorate-engines.img".to_owned(), wire::engines::file_name);
     let output = &output.clone().unwrap_or_else(|| default_name().into());
     let architecture = arch.unwrap_or(Architecture::NATIVE);
@@ -30,7 +30,9 @@ pub fn build_engines(args: &EnginesBuildArgs, texts: &Texts) -> Result<(), Failu
     let recipe =
         Recipe { release: *release, architecture, sources: sources.as_deref(), key: &key, clusters: &clusters };
     let image = builder::engines::build(output, &recipe).map_err(failed)?;
+    render::result(&image.image);
     show(&image, texts);
-    render::next_step::step("next-engines", output, texts);
+    let image = format!(" {}", wire::shell::quote(&output.display().to_string()));
+    render::next_step::hint(&texts.get("next-engines", &[("file", image)]));
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The hidden subcommands of `service`, `storage` and `bootstrap`, which units run on hosts.
+//! The hidden subcommands of `backup`, `service`, `storage` and `bootstrap`, which units run on hosts.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -14,6 +14,28 @@ use ipnet::IpNet;
 use ops::Failure;
 
 use crate::output::init_logging;
+
+/// The timers of a host's backups. Each does its work only if that is due.
+#[derive(Debug, Subcommand)]
+pub enum BackupHook {
+    #[command(hide = true)]
+    Take,
+    #[command(hide = true)]
+    Ship,
+    #[command(hide = true)]
+    Files,
+    #[command(hide = true)]
+    Snapshots,
+}
+
+pub fn run_backup_hook(hook: &BackupHook) -> ExitCode {
+    match hook {
+        BackupHook::Take => host_backup::run_backup_timer(),
+        BackupHook::Ship => host_backup::run_archive_timer(),
+        BackupHook::Files => host_backup::run_files_timer(host_storage::glusterfs::peers::ensure_current),
+        BackupHook::Snapshots => host_backup::run_snapshot_timer(),
+    }
+}
 
 #[derive(Debug, Subcommand)]
 pub enum ServiceHook {

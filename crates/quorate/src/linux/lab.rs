@@ -35,7 +35,7 @@ enum Action {
         #[arg(required_unless_present = "file", conflicts_with = "file")]
         count: Option<usize>,
         /// Take the hosts' names and addresses from a cluster file
-        #[arg(long, value_name = "CLUSTER.YAML")]
+        #[arg(long, short, value_name = "CLUSTER.YAML")]
         file: Option<PathBuf>,
         /// Subnet of the hosts, such as 10.88.0.0/24; defaults to an unused one
         #[arg(long, conflicts_with = "file")]
@@ -129,6 +129,9 @@ enum Action {
         /// The new subnet of all hosts; defaults to an unused one
         #[arg(long, conflicts_with = "host")]
         subnet: Option<Ipv4Net>,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Undo a fault when its time has come: runs beside the lab for a program that may die
     #[command(hide = true)]
@@ -230,13 +233,13 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
         Action::Heal { side: Some(side), from, .. } => {
             cuts(side, from.as_deref()).iter().try_for_each(|cut| open()?.heal_cut(cut))?;
         }
-        Action::Move { host, address, subnet } => {
+        Action::Move { host, address, subnet, json } => {
             let mut lab = open()?;
             match host.as_ref().zip(*address) {
                 Some((host, address)) => lab.readdress(host, address)?,
                 None => lab.move_subnet(*subnet)?,
             }
-            print_status(&lab, false)?;
+            print_status(&lab, *json)?;
         }
         Action::Supervise => lab::supervise(&site)?,
         Action::Status { json } => print_status(&open()?, *json)?,

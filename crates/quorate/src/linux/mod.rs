@@ -20,7 +20,8 @@ use ops::Failure;
 pub use self::daemons::{HostCommand, run_on_host};
 pub use self::engines::build_engines;
 pub use self::hooks::{
-    BootstrapHook, ServiceHook, StorageHook, run_bootstrap_hook, run_service_hook, run_storage_hook,
+    BackupHook, BootstrapHook, ServiceHook, StorageHook, run_backup_hook, run_bootstrap_hook, run_service_hook,
+    run_storage_hook,
 };
 pub use self::lab::LabArgs;
 use crate::terminal;

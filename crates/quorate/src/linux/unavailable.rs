@@ -12,6 +12,7 @@ use crate::args::EnginesBuildArgs;
 
 pub type Release = String;
 pub type HostCommand = NoCommand;
+pub type BackupHook = NoCommand;
 pub type BootstrapHook = NoCommand;
 pub type ServiceHook = NoCommand;
 pub type StorageHook = NoCommand;
@@ -52,6 +53,10 @@ pub fn serve_helper(_: &[OsString]) -> Option<ExitCode> {
 
 pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
     match command {}
+}
+
+pub fn run_backup_hook(hook: &BackupHook) -> ExitCode {
+    match *hook {}
 }
 
 pub fn run_bootstrap_hook(hook: &BootstrapHook) -> Result<ExitCode, Failure> {

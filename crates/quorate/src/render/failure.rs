@@ -7,6 +7,7 @@ use wire::Note;
 
 use super::BAD;
 use super::file::FileErrors;
+use crate::output;
 
 /// Prints the causes first.
 pub fn show(failure: &Failure, texts: &Texts) {
@@ -36,10 +37,32 @@ pub fn show(failure: &Failure, texts: &Texts) {
     }
 }
 
-/// Prints the failure as JSON, in place of a result.
+/// Prints the failure for the operator and, with `--json`, also in place of a result.
+pub fn report(failure: &Failure, texts: &Texts) {
+    show(failure, texts);
+    json(failure, texts);
+}
+
+/// With `--json`, prints the failure and then its causes.
 pub fn json(failure: &Failure, texts: &Texts) {
+    let failures = std::iter::successors(Some(failure), |failure| failure.cause.as_deref());
+    let document = serde_json::json!({ "errors": Vec::from_iter(failures.flat_map(|it| entries(it, texts))) });
+    match (output::is_json(), output::has_document()) {
+        (false, _) => {}
+        (true, false) => super::json(&document),
+        // Only a stream has printed something before it fails, and its readers expect one object per line.
+        (true, true) => output::document(document),
+    }
+}
+
+/// With `--json`, reports an interruption that has no failure of its own.
+pub fn interrupted_json(texts: &Texts) {
+    json(&Failure::cancelled(Note::new("command-interrupted")), texts);
+}
+
+fn entries(failure: &Failure, texts: &Texts) -> Vec<serde_json::Value> {
     let entry = |host: Option<&str>, note: &Note| serde_json::json!({ "host": host, "code": note.code, "args": note.args, "message": texts.note(note) });
-    let errors = match &failure.reason {
+    match &failure.reason {
         Reason::Text(text) => vec![serde_json::json!({ "message": text })],
         Reason::Note(note) | Reason::StaleFile { note, .. } => vec![entry(None, note)],
         Reason::Notes(notes) => notes.iter().map(|note| entry(None, note)).collect(),
@@ -51,6 +74,5 @@ pub fn json(failure: &Failure, texts: &Texts) {
             findings.iter().map(|it| entry(it.host.as_ref().map(HostName::as_str), &it.note)).collect()
         }
         Reason::InvalidFile(file) => FileErrors::of(file, texts).json(texts),
-    };
-    super::json(&serde_json::json!({ "errors": errors }));
+    }
 }

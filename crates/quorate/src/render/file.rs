@@ -160,8 +160,12 @@ fn missing_public_key(cluster: &Cluster) -> Option<String> {
     public.into_iter().find(|path| !ops::files::expand_home(path, &home).exists()).map(|p| p.display().to_string())
 }
 
-pub fn warn(cluster: &Cluster, texts: &Texts) {
-    show_warnings(&warnings(cluster, texts), texts);
+/// Prints the warnings. Those about plain-text passwords do not affect what a command does, so only the commands that
+/// `review` the file print them.
+pub fn warn(cluster: &Cluster, review: bool, texts: &Texts) {
+    let mut cluster = cluster.clone();
+    cluster.warnings.retain(|it| review || !matches!(it, model::FileWarning::Misread { kind: "plain-secret", .. }));
+    show_warnings(&warnings(&cluster, texts), texts);
 }
 
 pub fn show_warnings(warnings: &[String], texts: &Texts) {

@@ -132,7 +132,7 @@ impl<'a> Printer<'a> {
 
     pub fn json_lines(&mut self, entries: &[Entry]) {
         for entry in entries {
-            println!("{}", serde_json::to_string(&self.with_message(entry)).unwrap_or_default());
+            crate::output::document(serde_json::to_string(&self.with_message(entry)).unwrap_or_default());
         }
     }
 }

@@ -2,6 +2,7 @@
 
 pub mod availability;
 pub mod backup;
+pub mod diagnosis;
 pub mod diagnostics;
 pub mod drill;
 pub mod failure;
@@ -104,8 +105,8 @@ pub fn findings(cluster: &Cluster, findings: &[Finding], texts: &Texts) {
     println!("{}", texts.get("preflight-summary", &arguments));
 }
 
-pub fn findings_json(findings: &[Finding], texts: &Texts) {
-    let list: Vec<_> = findings
+pub fn findings_json(findings: &[Finding], texts: &Texts) -> Vec<serde_json::Value> {
+    findings
         .iter()
         .map(|f| {
             serde_json::json!({
@@ -113,12 +114,22 @@ pub fn findings_json(findings: &[Finding], texts: &Texts) {
                 "code": f.note.code, "args": f.note.args, "message": texts.note(&f.note),
             })
         })
-        .collect();
-    json(&list);
+        .collect()
+}
+
+pub fn note_json(note: &Note, texts: &Texts) -> serde_json::Value {
+    serde_json::json!({ "code": note.code, "args": note.args, "message": texts.note(note) })
 }
 
 pub fn json(value: &impl serde::Serialize) {
-    println!("{}", serde_json::to_string_pretty(value).unwrap_or_default());
+    crate::output::document(serde_json::to_string_pretty(value).unwrap_or_default());
+}
+
+/// Prints the result if the command has `--json`. Its text then goes to standard error.
+pub fn result(value: &impl serde::Serialize) {
+    if crate::output::is_json() {
+        json(value);
+    }
 }
 
 pub fn now_s() -> i64 {

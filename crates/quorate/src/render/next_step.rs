@@ -7,17 +7,25 @@ use messages::Texts;
 use report::shell;
 
 use super::DIM;
+use crate::usage::cluster_file;
 
 /// Prints the hint after a successful command. `step` is its message ID.
 pub fn step(step: &str, file: &Path, texts: &Texts) {
+    hint(&texts.get(step, &[("file", argument(file))]));
+}
+
+pub fn hint(text: &str) {
     if std::io::stderr().is_terminal() {
-        eprintln!("{DIM}{}{DIM:#}", texts.get(step, &[("file", argument(file))]));
+        eprintln!("{DIM}{text}{DIM:#}");
     }
 }
 
-/// The file as a quoted shell argument; empty for the default file.
+/// The option that selects the cluster file; empty if a command would use that file anyway.
 pub fn argument(file: &Path) -> String {
-    shell::file_argument(file).map(|name| format!(" {}", shell::quote(&name))).unwrap_or_default()
+    // The variable may have been set for this command only, so a suggestion never relies on it.
+    let name =
+        shell::file_argument(file).or_else(|| cluster_file::variable().map(|_| cluster_file::DEFAULT.to_owned()));
+    name.map(|name| format!(" --file {}", shell::quote(&name))).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -27,6 +35,6 @@ mod tests {
     #[test]
     fn file_arguments_are_shell_quoted() {
         let quoted = ["cluster.yaml", "a/b.yaml", "my file.yaml", "it's.yaml"].map(|f| argument(Path::new(f)));
-        assert_eq!(quoted, ["", " a/b.yaml", " 'my file.yaml'", r" 'it'\''s.yaml'"]);
+        assert_eq!(quoted, ["", " --file a/b.yaml", " --file 'my file.yaml'", r" --file 'it'\''s.yaml'"]);
     }
 }

@@ -14,7 +14,8 @@ pub fn is_open() -> bool {
 
 pub fn show(text: &str) {
     let pager = std::env::var_os("PAGER").unwrap_or_else(|| "less".into());
-    if !std::io::stdout().is_terminal() || pager.is_empty() || pager == "cat" || !try_pager(text, &pager) {
+    let is_terminal = std::io::stdout().is_terminal() && !crate::output::is_json();
+    if !is_terminal || pager.is_empty() || pager == "cat" || !try_pager(text, &pager) {
         print!("{text}");
     }
 }

@@ -5,17 +5,16 @@ use ops::{Level, Message, Preview, Section, Tolerance};
 
 use super::{BOLD, WARN, drill, import, plan, registry, survive};
 
-/// Prints the preview. With `json`, standard output is reserved for the result. Returns `false` if the details of a
-/// plan were left out.
-pub fn show(preview: &Preview, json: bool, details: bool, texts: &Texts) -> bool {
+/// Prints the preview. Returns `false` if the details of a plan were left out.
+pub fn show(preview: &Preview, details: bool, texts: &Texts) -> bool {
     let mut complete = true;
     for section in &preview.sections {
         match section {
-            Section::Message(it) => message(it, json, texts),
-            Section::ImportCheck(it) if json => import::check(it, texts).iter().for_each(|line| eprintln!("{line}")),
+            Section::Message(it) => message(it, false, texts),
             Section::ImportCheck(it) => import::check(it, texts).iter().for_each(|line| println!("{line}")),
-            _ if json => {}
             Section::Title(note) => println!("{BOLD}{}{BOLD:#}", texts.note(note)),
+            // A terminal has `quorate config diff` for this.
+            Section::FileChange(_) => {}
             Section::Separator => println!(),
             Section::Plan { plan, hosts } => complete &= plan::show(*hosts, plan, details, texts),
             Section::Tolerance(it) => tolerance(it, texts),
@@ -26,6 +25,7 @@ pub fn show(preview: &Preview, json: bool, details: bool, texts: &Texts) -> bool
     complete
 }
 
+/// With `json`, standard output is reserved for the result.
 pub fn message(Message { level, note }: &Message, json: bool, texts: &Texts) {
     let line = match level {
         Level::Info => std::iter::once(texts.note(note)).chain(super::commands(note)).collect::<Vec<_>>().join("\n"),

@@ -44,14 +44,13 @@ pub struct Progress {
     /// The lines already printed. A later pass of the run may report the same outcome again.
     printed: BTreeSet<String>,
     ended_steps: BTreeSet<String>,
-    is_enabled: bool,
     is_terminal: bool,
 }
 
 impl Progress {
-    pub fn new(shown: bool) -> Self {
+    pub fn new() -> Self {
         let terminal = std::io::IsTerminal::is_terminal(&std::io::stderr());
-        let target = if shown && terminal { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
+        let target = if terminal { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
         let bars = MultiProgress::with_draw_target(target);
         let total = bars.add(ProgressBar::new(0));
         let style = ProgressStyle::with_template("{bar:30} {pos}/{len} {elapsed}");
@@ -63,7 +62,6 @@ impl Progress {
             transfers: BTreeMap::new(),
             printed: BTreeSet::new(),
             ended_steps: BTreeSet::new(),
-            is_enabled: shown,
             is_terminal: terminal,
         }
     }
@@ -83,7 +81,7 @@ impl Progress {
     }
 
     pub fn is_drawn(&self) -> bool {
-        self.is_enabled && self.total.length().is_some_and(|steps| steps > 0)
+        self.total.length().is_some_and(|steps| steps > 0)
     }
 
     /// Reports the number of steps that must finish after Ctrl-C.
@@ -167,9 +165,6 @@ impl Progress {
     }
 
     fn print_line(&self, line: &str) {
-        if !self.is_enabled {
-            return;
-        }
         if self.is_terminal {
             let _ = self.bars.println(line);
         } else {

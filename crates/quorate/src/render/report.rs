@@ -25,7 +25,7 @@ pub struct AlreadyShown {
 pub fn outputs_are_merged() -> bool {
     let identity = |stat: rustix::fs::Stat| (stat.st_dev, stat.st_ino, stat.st_rdev);
     let output = rustix::fs::fstat(std::io::stdout()).map(identity);
-    output.is_ok() && output == rustix::fs::fstat(std::io::stderr()).map(identity)
+    crate::output::is_json() || (output.is_ok() && output == rustix::fs::fstat(std::io::stderr()).map(identity))
 }
 
 /// The lines about unfinished steps.

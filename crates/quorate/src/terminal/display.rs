@@ -34,7 +34,7 @@ struct State {
 
 /// Whether Ctrl-C must not simply kill the process in this phase.
 pub fn handles_ctrl_c(phase: &Phase) -> bool {
-    matches!(phase, Phase::Run | Phase::Push | Phase::WatchImport) || stop_message(phase).is_some()
+    matches!(phase, Phase::Run | Phase::Push | Phase::WatchImport | Phase::WatchClone) || stop_message(phase).is_some()
 }
 
 /// The ID and `host` argument of the message to show after a cancellation in this phase.
@@ -64,7 +64,7 @@ impl Display {
     pub fn show(&self, event: Event<'_>) {
         let (texts, mut state) = (&self.texts, self.state());
         match event {
-            Event::PhaseStarted(phase) => state.start(phase, self.json),
+            Event::PhaseStarted(phase) => state.start(phase),
             Event::PhaseEnded(phase) => state.end(phase),
             Event::Message(message) => {
                 let print = || render::preview::message(message, self.json, texts);
@@ -74,7 +74,7 @@ impl Display {
                     (None, None) => print(),
                 }
             }
-            Event::Preview(preview) => drop(render::preview::show(preview, self.json, self.details, texts)),
+            Event::Preview(preview) => drop(render::preview::show(preview, self.details, texts)),
             Event::Unhealthy(health) => render::status::show(health, texts),
             Event::Executing(_) => {}
             Event::Failed(failure) => render::failure::show(failure, texts),
@@ -82,10 +82,9 @@ impl Display {
                 state.transfers.take().iter().for_each(Progress::end);
             }
             Event::Step(step @ ops::run::StepEvent::Transfers { .. }) if state.steps.is_none() => {
-                state.transfers.get_or_insert_with(|| Progress::new(!self.json)).show(&step, texts);
+                state.transfers.get_or_insert_with(Progress::new).show(&step, texts);
             }
             Event::Step(step) => state.steps.iter_mut().for_each(|steps| steps.show(&step, texts)),
-            Event::RunEnded { report, .. } if self.json => render::json(report),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
                 let (absent, follow) = (announced.iter().cloned().collect(), deferred.to_vec());
                 let already_shown = AlreadyShown {
@@ -99,11 +98,7 @@ impl Display {
             Event::BackupProgress { host, stage, bytes, total } => {
                 state.backup.iter_mut().for_each(|backup| backup.show(host, stage, (bytes, total), texts));
             }
-            Event::DatabaseBackedUp { backup, removed } if self.json => {
-                render::json(&serde_json::json!({ "backup": backup, "removed": removed }));
-            }
             Event::DatabaseBackedUp { backup, removed } => render::backup::show_backup_result(backup, removed, texts),
-            Event::FilesBackedUp(backups) if self.json => render::json(&serde_json::json!({ "backups": backups })),
             Event::FilesBackedUp(backups) => render::backup::files(backups, render::now_s(), texts),
             Event::SnapshotSelected(snapshot) => {
                 render::backup::snapshot_table(std::slice::from_ref(snapshot), render::now_s(), texts);
@@ -112,7 +107,6 @@ impl Display {
                 state.push.iter_mut().for_each(|(bar, timer)| show_push(bar, timer, step, texts))
             }
             Event::Pushed(survey) => render::registry::show_status(survey, texts),
-            Event::Drill(_) if self.json => {}
             Event::Drill(progress) => render::drill::trial_progress(progress, texts),
         }
     }
@@ -130,7 +124,7 @@ impl Display {
         }
         match &state.steps {
             Some(steps) => steps.stopping(&self.texts),
-            None if !state.phases.iter().any(handles_ctrl_c) => Progress::new(!self.json).stopping(&self.texts),
+            None if !state.phases.iter().any(handles_ctrl_c) => Progress::new().stopping(&self.texts),
             None => {}
         }
     }
@@ -161,11 +155,11 @@ impl Display {
 }
 
 impl State {
-    fn start(&mut self, phase: &Phase, json: bool) {
+    fn start(&mut self, phase: &Phase) {
         self.phases.push(phase.clone());
         self.needs_graceful_stop |= handles_ctrl_c(phase);
         match phase {
-            Phase::Run => self.steps = Some(Progress::new(!json)),
+            Phase::Run => self.steps = Some(Progress::new()),
             Phase::Execute { steps } => self.steps.iter().for_each(|progress| progress.begin(*steps)),
             Phase::ListBackups | Phase::Backup { .. } | Phase::RestoreAsPrimary { .. } => {
                 self.backup = Some(BackupProgress::new());

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use super::display::Display;
 use super::prompt;
 use crate::exit;
-use crate::render::pager;
+use crate::render::{failure, pager};
 
 /// One Ctrl-C may arrive twice, from the terminal and from a parent process. Signals within this time count as one.
 pub const SIGNAL_DEBOUNCE: Duration = Duration::from_millis(500);
@@ -67,6 +67,7 @@ impl Interrupt {
             let answer_sender = self.swap_answer_sender(None);
             if self.cancellation.is_cancelled() || (answer_sender.is_none() && !display.needs_graceful_stop()) {
                 display.clear();
+                failure::interrupted_json(&display.texts);
                 std::process::exit(i32::from(exit::INTERRUPTED));
             }
             match answer_sender {

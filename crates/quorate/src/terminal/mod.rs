@@ -8,6 +8,7 @@ pub mod prompt;
 use std::io::IsTerminal;
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use messages::Texts;
 use ops::{
@@ -28,6 +29,7 @@ use crate::render;
 pub struct View {
     /// Confirm without asking. This never extends to SSH host keys.
     pub yes: bool,
+    /// Print messages to standard error, because standard output is reserved for the result.
     pub json: bool,
     /// Show every change of a plan, in the pager.
     pub details: bool,
@@ -48,10 +50,31 @@ pub fn block_on<T>(command: impl Future<Output = Result<T, Failure>>) -> Result<
     tokio::runtime::Runtime::new().map_err(|error| Failure::failed(error.to_string()))?.block_on(Box::pin(command))
 }
 
+/// Whether `QUORATE_FILE` has selected the cluster file, and the operator has not been told yet.
+static IS_FILE_IMPLICIT: AtomicBool = AtomicBool::new(false);
+
+/// Makes the first [`load`] name its cluster, because the command line does not.
+pub fn announce_cluster_file() {
+    IS_FILE_IMPLICIT.store(true, Ordering::SeqCst);
+}
+
 /// Reads a cluster file, and prints its warnings.
 pub fn load(path: &Path, texts: &Texts) -> Result<ClusterFile, Failure> {
-    let file = ClusterFile::load(path, &Settings::from_environment())?;
-    render::file::warn(&file.cluster, texts);
+    load_file(path, false, texts)
+}
+
+fn load_file(path: &Path, review: bool, texts: &Texts) -> Result<ClusterFile, Failure> {
+    let file = ClusterFile::load(path, &Settings::from_environment());
+    if IS_FILE_IMPLICIT.swap(false, Ordering::SeqCst) {
+        let path = ("path", path.display().to_string());
+        let notice = match &file {
+            Ok(file) => texts.get("cluster-from-variable", &[path, ("cluster", file.cluster.name.clone())]),
+            Err(_) => texts.get("file-from-variable", &[path]),
+        };
+        eprintln!("{notice}");
+    }
+    let file = file?;
+    render::file::warn(&file.cluster, review, texts);
     texts.set_service_names(&file.cluster);
     Ok(file)
 }
@@ -59,6 +82,11 @@ pub fn load(path: &Path, texts: &Texts) -> Result<ClusterFile, Failure> {
 /// Like [`load`], and also creates a session for a workflow.
 pub fn open(args: &FileArgs, view: View, texts: &Texts) -> Result<(Session, ClusterFile), Failure> {
     Ok((session(args.accept_new_host_keys, view, texts), load(&args.file, texts)?))
+}
+
+/// Like [`open`], with all of the file's warnings.
+pub fn open_for_review(args: &FileArgs, view: View, texts: &Texts) -> Result<(Session, ClusterFile), Failure> {
+    Ok((session(args.accept_new_host_keys, view, texts), load_file(&args.file, true, texts)?))
 }
 
 /// A session for a workflow that needs no cluster file.
@@ -87,7 +115,7 @@ impl Terminal {
     /// renewing the run lock.
     fn ask(&self, preview: &Preview, question: &Question) -> bool {
         let texts = &self.display.texts;
-        let complete = render::preview::show(preview, self.display.json, self.display.details, texts);
+        let complete = render::preview::show(preview, self.display.details, texts);
         let text = match question {
             Question::TrustHostKeys(keys) => {
                 eprintln!("{}", texts.plain("host-keys-new"));
@@ -96,7 +124,11 @@ impl Terminal {
                 }
                 texts.plain("host-keys-question")
             }
-            _ if self.yes || !std::io::stdin().is_terminal() => return self.yes,
+            _ if self.yes => return true,
+            _ if !std::io::stdin().is_terminal() => {
+                eprintln!("{}", texts.plain("confirm-needs-yes"));
+                return false;
+            }
             Question::ExecutePlan if !complete => texts.plain("apply-question-details"),
             _ => {
                 let (id, arguments) = question.message();
@@ -105,7 +137,7 @@ impl Terminal {
         };
         self.interrupt.listen(&self.display);
         while let Some(answer) = self.interrupt.ask(text.clone()) {
-            match (question, preview.sections.first()) {
+            match (question, preview.sections.iter().find(|section| matches!(section, Section::Plan { .. }))) {
                 (Question::ExecutePlan, Some(Section::Plan { plan, .. }))
                     if answer.trim().eq_ignore_ascii_case("d") =>
                 {

@@ -12,7 +12,7 @@ const GROUPS: [(&str, &str, &[&str]); 6] = [
         &["status", "history", "logs", "support-bundle", "alerts", "watch", "drill", "lab"],
     ),
     ("operate", "Operate", &["node", "maintenance", "service", "upgrade", "secret", "exec"]),
-    ("data", "Database, backup and restore", &["db", "snapshot", "storage"]),
+    ("data", "Database, backup and restore", &["db", "backup", "snapshot"]),
     ("integrate", "Platforms and integrations", &["platform", "handover", "kubeconfig", "export"]),
     ("offline", "Air-gapped installation", &["engines", "bundle", "bootstrap"]),
 ];

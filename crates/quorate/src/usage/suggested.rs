@@ -1,12 +1,11 @@
-//! Appends a non-default cluster file to the commands that messages suggest, so that a copied command targets the same
+//! Adds a non-default cluster file to the commands that messages suggest, so that a copied command targets the same
 //! cluster.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use clap::{ArgMatches, CommandFactory};
 use messages::Texts;
 
-use crate::cli::Cli;
+use super::cluster_file;
 use crate::render::next_step::argument;
 
 const COMMAND_PREFIX: &str = "`quorate ";
@@ -21,33 +20,41 @@ pub fn with_cluster_file(texts: Texts, file: Option<&Path>) -> Texts {
     }
 }
 
-/// Appends `file` to each command in the text that accepts a cluster file as its last argument and has none.
-fn append_file(text: &str, file: &str) -> String {
+/// Adds `option` to each command in the text that takes a cluster file and names none.
+fn append_file(text: &str, option: &str) -> String {
     let mut pieces = text.split(COMMAND_PREFIX);
     let mut result = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
         result.push_str(COMMAND_PREFIX);
         match piece.split_once('`') {
-            Some((args, rest)) if takes_file(args) => result.extend([args, file, "`", rest]),
+            Some((args, rest)) if takes_file(args) => match args.strip_prefix("exec") {
+                // The end of the line belongs to the command on the host.
+                Some(remote) => result.extend(["exec", option, remote, "`", rest]),
+                None => result.extend([args, option, "`", rest]),
+            },
             _ => result.push_str(piece),
         }
     }
     result
 }
 
-/// Whether one more argument would be the command's cluster file.
+/// Whether the command would take its cluster file from the environment.
 fn takes_file(args: &str) -> bool {
-    let line = ["quorate"].into_iter().chain(args.split_whitespace()).chain([PLACEHOLDER]);
-    Cli::command().try_get_matches_from(line).is_ok_and(|matches| file(&matches) == Some(PLACEHOLDER.into()))
+    let Ok(matches) = super::definition().try_get_matches_from(words(&format!("quorate {args}"))) else { return false };
+    let selection = cluster_file::select(&matches, Some(PLACEHOLDER.into()));
+    selection.is_ok_and(|file| file.is_some_and(|file| file.path == Path::new(PLACEHOLDER)))
 }
 
-/// The cluster file that a command line names.
-pub fn file(matches: &ArgMatches) -> Option<PathBuf> {
-    let mut matches = matches;
-    while let Some((_, sub_matches)) = matches.subcommand() {
-        matches = sub_matches;
-    }
-    matches.try_get_one::<PathBuf>("file").ok().flatten().cloned()
+/// Splits a command line at the spaces outside quotes.
+pub(super) fn words(line: &str) -> Vec<String> {
+    let mut quote = None;
+    let words = line.split(move |c: char| {
+        if c == '\'' || c == '"' {
+            quote = if quote == Some(c) { None } else { quote.or(Some(c)) };
+        }
+        c == ' ' && quote.is_none()
+    });
+    words.filter(|word| !word.is_empty()).map(|word| word.trim_matches(['\'', '"']).to_owned()).collect()
 }
 
 #[cfg(test)]
@@ -57,18 +64,21 @@ mod tests {
     #[test]
     fn suggested_commands_without_a_cluster_file_get_it_appended() {
         for (text, expected) in [
-            ("run `quorate apply`, then look", "run `quorate apply shop.yaml`, then look"),
-            ("`quorate apply --recover-with HOST`", "`quorate apply --recover-with HOST shop.yaml`"),
+            ("run `quorate apply`, then look", "run `quorate apply --file shop.yaml`, then look"),
+            ("`quorate apply --recover-with HOST`", "`quorate apply --recover-with HOST --file shop.yaml`"),
             (
                 "`quorate db reinit node3` 或 `quorate status`",
-                "`quorate db reinit node3 shop.yaml` 或 `quorate status shop.yaml`",
+                "`quorate db reinit node3 --file shop.yaml` 或 `quorate status --file shop.yaml`",
             ),
-            ("`quorate node remove node3`", "`quorate node remove node3 shop.yaml`"),
+            ("`quorate node remove node3`", "`quorate node remove node3 --file shop.yaml`"),
             ("`quorate status other.yaml`", "`quorate status other.yaml`"),
+            ("`quorate status -f other.yaml`", "`quorate status -f other.yaml`"),
+            ("`quorate logs --since '1 hour ago'`", "`quorate logs --since '1 hour ago' --file shop.yaml`"),
+            ("`quorate exec node1 tail -f x`", "`quorate exec --file shop.yaml node1 tail -f x`"),
             ("`quorate schema` and `etcdctl`", "`quorate schema` and `etcdctl`"),
             ("`quorate apply", "`quorate apply"),
         ] {
-            assert_eq!(append_file(text, " shop.yaml"), expected);
+            assert_eq!(append_file(text, " --file shop.yaml"), expected);
         }
     }
 }

@@ -4,6 +4,16 @@ use clap::builder::{Resettable, StyledStr};
 use clap::{Arg, Command};
 use messages::Texts;
 
+/// The earlier spellings of the backup commands share the translations of their options with the current ones.
+const RENAMED: [(&str, &str); 6] = [
+    ("help-db-backup", "help-backup-create-db"),
+    ("help-db-restore", "help-backup-restore-db"),
+    ("help-storage-backup", "help-backup-create-files"),
+    ("help-storage-restore", "help-backup-restore-files"),
+    ("help-snapshot-take", "help-backup-create-etcd"),
+    ("help-snapshot-list", "help-backup-list-etcd"),
+];
+
 pub fn translate(mut command: Command, texts: &Texts) -> Command {
     // Also generates clap's own items: `--help`, `--version` and the `help` command.
     command.build();
@@ -39,7 +49,8 @@ fn translate_argument(argument: Arg, path: &str, texts: &Texts) -> Arg {
     let heading = if argument.is_positional() { "usage-arguments" } else { "usage-options" };
     let mut help = find_translation(&argument, path, texts).or_else(|| argument.get_help().map(ToString::to_string));
     let shown = |values: Vec<String>| values.join(", ");
-    let defaults: Vec<_> = argument.get_default_values().iter().map(|v| v.to_string_lossy().into_owned()).collect();
+    let defaults = argument.get_default_values().iter().filter(|_| !argument.is_hide_default_value_set());
+    let defaults: Vec<_> = defaults.map(|v| v.to_string_lossy().into_owned()).collect();
     let possible: Vec<_> =
         argument.get_possible_values().iter().filter(|v| !v.is_hide_set()).map(|v| v.get_name().to_owned()).collect();
     let takes_value = argument.get_action().takes_values();
@@ -60,16 +71,14 @@ fn translate_argument(argument: Arg, path: &str, texts: &Texts) -> Arg {
 /// The argument's own translation, or the one shared with a parent command.
 fn find_translation(argument: &Arg, path: &str, texts: &Texts) -> Option<String> {
     let id = argument.get_id().as_str().replace('_', "-");
+    let path = RENAMED.iter().find(|(old, _)| *old == path).map_or(path, |(_, new)| new);
     std::iter::successors(Some(path), |path| path.rsplit_once('-').map(|(parent, _)| parent))
         .find_map(|path| texts.find(&format!("{path}--{id}"), &[]))
 }
 
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory;
-
     use super::*;
-    use crate::cli::Cli;
 
     /// Collects the IDs of help texts that have no Chinese translation.
     fn collect_untranslated(command: &Command, path: &str, texts: &Texts, found: &mut Vec<String>) {
@@ -89,7 +98,7 @@ mod tests {
     #[test]
     fn all_help_is_translated() {
         let mut found = Vec::new();
-        collect_untranslated(&Cli::command(), "help", &Texts::choose(Some("zh-CN")), &mut found);
+        collect_untranslated(&crate::usage::definition(), "help", &Texts::choose(Some("zh-CN")), &mut found);
         assert!(found.is_empty(), "no Chinese help in locales/zh-CN/help.ftl for:\n{}", found.join("\n"));
     }
 }

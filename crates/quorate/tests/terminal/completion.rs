@@ -25,6 +25,12 @@ fn commands_hosts_and_components_are_completed() {
     assert!(!parts.contains(&"glusterfs"), "the cluster has no glusterfs: {parts:?}");
     std::fs::write(place.path().join("other.yaml"), crate::run::EXAMPLE.replace("node1", "alpha")).unwrap();
     assert_eq!(names(&completions(&place, &["plan", "other.yaml", "--only", "al"])), ["alpha"]);
+    std::fs::copy(place.path().join("other.yaml"), place.path().join("shop")).unwrap();
+    for option in [&["-f", "shop"][..], &["--file=shop"]] {
+        assert_eq!(names(&completions(&place, &[option, &["plan", "--only", "al"]].concat())), ["alpha"]);
+    }
+    let line = r#"QUORATE_FILE=shop QUORATE_COMPLETE=fish "$quorate" -- quorate plan --only al"#;
+    assert_eq!(names(&place.shell(line).stdout), ["alpha"]);
     assert_eq!(names(&completions(&place, &["db", "reinit", "node2"])), ["node2"]);
 }
 
@@ -83,6 +89,6 @@ fn there_is_a_manual_page_for_each_command() {
     let page = |name: &str| std::fs::read_to_string(place.path().join("share/man1").join(name)).unwrap();
     assert!(page("quorate.1").contains("quorate"));
     assert!(page("quorate-plan.1").contains("diff for every file"));
-    assert!(page("quorate-db-restore.1").contains("live database"));
+    assert!(page("quorate-backup-restore-db.1").contains("live database"));
     assert!(!place.path().join("share/man1/quorate-helper.1").exists(), "internal commands have no manual page");
 }

@@ -1,7 +1,7 @@
 //! Errors and warnings about a cluster file: abbreviated as text, and complete as JSON.
 
 use crate::messages::{Says, msg};
-use crate::run::{EXAMPLE, TestDir};
+use crate::run::{EXAMPLE, TestDir, example_with_backups};
 
 /// Many hosts, on each of which the same key is misspelt.
 fn misspelt(hosts: usize) -> String {
@@ -49,12 +49,13 @@ fn check_prints_five_problems_of_a_kind_and_counts_the_rest() {
 
 #[test]
 fn inconsistent_rack_spellings_are_reported_once() {
+    let example = example_with_backups();
     let place = TestDir::new();
     let rack = |n: usize| if n.is_multiple_of(2) { "rack: a" } else { "Rack: A" };
     let host =
         |n| format!("    - {{ name: h{n}, address: 10.88.0.{n}, roles: [build], failureDomain: {{ {} }} }}\n", rack(n));
     let hosts: String = (110..200).map(host).collect();
-    let text = EXAMPLE.replacen("  hosts:\n", &format!("  hosts:\n{hosts}"), 1);
+    let text = example.replacen("  hosts:\n", &format!("  hosts:\n{hosts}"), 1);
     std::fs::write(place.path().join("cluster.yaml"), text).unwrap();
     let ended = place.run(&["check"]);
     assert!(ended.code == 0 && ended.stderr.lines().count() == 2 && ended.stderr.contains("counts as"), "{ended:?}");
@@ -64,11 +65,12 @@ fn inconsistent_rack_spellings_are_reported_once() {
 
 #[test]
 fn a_port_conflict_and_a_missing_certificate_are_reported_without_hosts() {
+    let example = example_with_backups();
     let place = TestDir::new();
     let service = "  services: [{ name: web, role: control, ports: [9346], run: { command: [/bin/web] } }]\n";
     let vip = "vip: 10.88.0.100";
     let tls = format!("tls: {{ certificateFile: site.pem, keyFile: site.key }}, {vip}");
-    std::fs::write(place.path().join("cluster.yaml"), EXAMPLE.replacen(vip, &tls, 1) + service).unwrap();
+    std::fs::write(place.path().join("cluster.yaml"), example.replacen(vip, &tls, 1) + service).unwrap();
     let ended = place.run(&["check"]).stderr;
     assert!(
         ended.says(msg!("note-service-clash", service = "web", other = "agent", what = "tcp/9346").on("node1"))
@@ -93,6 +95,7 @@ fn check_warns_if_rainbonds_installer_would_overwrite_etcd() {
 
 #[test]
 fn etcd_port_conflicts_and_keys_without_a_value_are_reported() {
+    let example = example_with_backups();
     let place = TestDir::new();
     for (entry, expected) in [
         ("etcd: { clientPort: 22 }", "etcd and SSH both need TCP port 22 on node1"),
@@ -100,7 +103,7 @@ fn etcd_port_conflicts_and_keys_without_a_value_are_reported() {
         ("notify:", "`notify` on line"),
         ("etcd: { clientPort: 12379 }", ""),
     ] {
-        std::fs::write(place.path().join("cluster.yaml"), format!("{EXAMPLE}  {entry}\n")).unwrap();
+        std::fs::write(place.path().join("cluster.yaml"), format!("{example}  {entry}\n")).unwrap();
         let ended = place.run(&["check"]);
         assert!(
             ended.code == 0 && ended.stderr.contains(expected) && ended.stderr.is_empty() == expected.is_empty(),
@@ -127,4 +130,13 @@ fn a_missing_public_key_is_reported() {
         checked.code == 0 && checked.stderr.says(msg!("key-public-missing", path = "~/.ssh/id.PUB")),
         "{checked:?}"
     );
+}
+
+#[test]
+fn only_check_warns_about_a_database_without_backups() {
+    let place = TestDir::new();
+    let warns = |command| place.run(&[command]).expect(0).stderr.says(msg!("note-backup-not-configured"));
+    assert_eq!(["check", "survive", "alerts"].map(warns), [true, false, false]);
+    std::fs::write(place.path().join("cluster.yaml"), example_with_backups()).unwrap();
+    assert!(!warns("check"));
 }

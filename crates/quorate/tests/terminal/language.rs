@@ -15,7 +15,7 @@ fn help_lists_the_commands_in_workflow_order() {
         .filter(|l| l.starts_with("  ") && !l.starts_with("   "))
         .filter_map(|l| l.split_whitespace().next())
         .collect();
-    let expected = "init console check survive plan apply config destroy status history logs support-bundle alerts watch drill lab node maintenance service upgrade secret exec db snapshot storage platform handover kubeconfig export engines bundle bootstrap schema completions help";
+    let expected = "init console check survive plan apply config destroy status history logs support-bundle alerts watch drill lab node maintenance service upgrade secret exec db backup snapshot platform handover kubeconfig export engines bundle bootstrap schema completions help";
     assert_eq!(listed.join(" "), expected, "{help}");
 }
 
@@ -23,9 +23,10 @@ fn help_lists_the_commands_in_workflow_order() {
 fn commands_suggest_the_next_step_only_on_a_terminal() {
     let place = TestDir::new();
     let output = place.terminal(80, "$quorate init -o 'my hosts.yaml'").stdout;
-    assert!(output.contains("quorate check 'my hosts.yaml'"), "{output}");
+    assert!(output.contains("quorate check --file 'my hosts.yaml'"), "{output}");
     let output = place.terminal(80, "$quorate check").stdout;
     assert!(output.contains("`quorate check --hosts`"), "{output}");
+    std::fs::write(place.path().join("cluster.yaml"), crate::run::example_with_backups()).unwrap();
     let ended = place.run(&["check"]);
     assert!(ended.stderr.is_empty() && !ended.stdout.contains("Next"), "{ended:?}");
 }

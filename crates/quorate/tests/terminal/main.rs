@@ -17,6 +17,7 @@ mod bundle_sources;
 mod compatibility;
 mod completion;
 mod file_problems;
+mod grammar;
 mod language;
 mod matching;
 mod monitoring;

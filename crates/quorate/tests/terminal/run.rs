@@ -8,6 +8,11 @@ pub use crate::command_output::CommandOutput;
 
 pub const EXAMPLE: &str = include_str!("../../../../examples/three-node.yaml");
 
+/// The example, without its only warning.
+pub fn example_with_backups() -> String {
+    EXAMPLE.replace("    schemas:", "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:")
+}
+
 /// A temporary directory with a cluster file, in which the binary runs.
 pub struct TestDir(tempfile::TempDir);
 

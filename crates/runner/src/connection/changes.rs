@@ -56,6 +56,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
             BackupRequest::Maker
             | BackupRequest::List
             | BackupRequest::ListFiles
+            | BackupRequest::VerifyFiles { .. }
             | BackupRequest::ListSchemas
             | BackupRequest::ListSets
             | BackupRequest::Progress

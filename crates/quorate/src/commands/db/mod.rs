@@ -1,8 +1,6 @@
 //! `quorate db`: manual database operations.
 
-mod backup;
 mod import;
-mod restore;
 mod roles;
 mod search;
 mod status;
@@ -13,6 +11,9 @@ use std::process::ExitCode;
 use clap::{Args, Subcommand};
 use messages::Texts;
 use ops::Failure;
+
+use super::backup::{self, legacy};
+use crate::terminal::block_on;
 
 #[derive(Debug, Args)]
 pub struct DbArgs {
@@ -29,39 +30,36 @@ pub enum DbAction {
     /// Promote a host that may be missing acknowledged writes; requires --force
     Failover(roles::FailoverArgs),
     /// Pause automatic failover, to work on a server or stop the agents
-    Pause(crate::args::FileArgs),
+    Pause(roles::PauseArgs),
     /// Resume automatic failover
     Resume(roles::ResumeArgs),
     /// Reinitialize a replica with a copy of the primary's data
     Reinit(roles::ReinitArgs),
     /// Compare the tables of all replicas or Galera members, and check for damage
     Verify(status::DbStatusArgs),
-    /// Create a backup and verify it with a test restore, or list backups
-    Backup(backup::BackupArgs),
     /// Find DROP and TRUNCATE statements in the binary logs, and the recovery target just before each
     Search(search::SearchArgs),
-    /// Restore a backup or a point in time into a scratch instance, and optionally load schemas or tables from it
-    Restore(restore::RestoreArgs),
     /// Import a running MySQL or MariaDB server, or a dump
     #[command(after_help = import::EXAMPLES)]
     Import(Box<import::ImportArgs>),
     /// Complete an import: stop writes on the source, catch up, verify and publish the data
     Cutover(import::CutoverArgs),
+    #[command(flatten)]
+    Legacy(legacy::Db),
 }
 
-pub async fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+pub fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
-        DbAction::Status(args) => status::run(&args, texts).await,
-        DbAction::Switchover(args) => roles::switchover(&args, texts).await,
-        DbAction::Failover(args) => roles::failover(&args, texts).await,
-        DbAction::Pause(args) => roles::pause(&args, texts).await,
-        DbAction::Resume(args) => roles::resume(&args, texts).await,
-        DbAction::Reinit(args) => roles::reinit(&args, texts).await,
-        DbAction::Verify(args) => verify::run(&args, texts).await,
-        DbAction::Backup(args) => backup::run(&args, texts).await,
-        DbAction::Search(args) => search::run(&args, texts).await,
-        DbAction::Restore(args) => restore::run(&args, texts).await,
-        DbAction::Import(args) => import::import(&args, texts).await,
-        DbAction::Cutover(args) => import::cutover(&args, texts).await,
+        DbAction::Status(args) => block_on(status::run(&args, texts)),
+        DbAction::Switchover(args) => block_on(roles::switchover(&args, texts)),
+        DbAction::Failover(args) => block_on(roles::failover(&args, texts)),
+        DbAction::Pause(args) => block_on(roles::pause(&args, texts)),
+        DbAction::Resume(args) => block_on(roles::resume(&args, texts)),
+        DbAction::Reinit(args) => block_on(roles::reinit(&args, texts)),
+        DbAction::Verify(args) => block_on(verify::run(&args, texts)),
+        DbAction::Search(args) => block_on(search::run(&args, texts)),
+        DbAction::Import(args) => block_on(import::import(&args, texts)),
+        DbAction::Cutover(args) => block_on(import::cutover(&args, texts)),
+        DbAction::Legacy(command) => backup::run(command.into(), texts),
     }
 }

@@ -6,12 +6,14 @@ use clap::Args;
 use clap_complete::engine::ArgValueCandidates;
 use messages::Texts;
 use ops::Failure;
+use ops::database::RoleChange;
+use serde_json::json;
 use wire::Note;
 
 use crate::args::complete;
-use crate::args::{FileArgs, LockArgs};
-use crate::exit;
+use crate::args::{FileArgs, LockArgs, NoPrompt};
 use crate::terminal::{self, View};
+use crate::{exit, render};
 
 #[derive(Debug, Args)]
 pub struct SwitchoverArgs {
@@ -22,6 +24,11 @@ pub struct SwitchoverArgs {
     pub to: Option<String>,
     #[command(flatten)]
     pub lock: LockArgs,
+    #[command(flatten)]
+    pub no_prompt: NoPrompt,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -37,6 +44,9 @@ pub struct FailoverArgs {
     /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -49,6 +59,20 @@ pub struct ReinitArgs {
     /// Skip the confirmation prompt
     #[arg(long, short)]
     pub yes: bool,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct PauseArgs {
+    #[command(flatten)]
+    pub file: FileArgs,
+    #[command(flatten)]
+    pub no_prompt: NoPrompt,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -58,16 +82,23 @@ pub struct ResumeArgs {
     /// Resume even if agents are stopped, which can interrupt clients
     #[arg(long)]
     pub force: bool,
+    #[command(flatten)]
+    pub no_prompt: NoPrompt,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
-pub async fn pause(args: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (session, file) = terminal::open(args, View::default(), texts)?;
-    ops::database::pause::pause(&session, &file).await.map(|_| ExitCode::SUCCESS)
+pub async fn pause(args: &PauseArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+    let (session, file) = terminal::open(&args.file, View::default(), texts)?;
+    render::result(&json!({ "writer": ops::database::pause::pause(&session, &file).await? }));
+    Ok(ExitCode::SUCCESS)
 }
 
 pub async fn resume(args: &ResumeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(&args.file, View::default(), texts)?;
     let missed = ops::database::pause::resume(&session, &file, args.force).await?;
+    render::result(&json!({ "unreachable": missed }));
     Ok(ExitCode::from(if missed.is_empty() { exit::DONE } else { exit::DEGRADED }))
 }
 
@@ -78,7 +109,7 @@ pub async fn switchover(args: &SwitchoverArgs, texts: &Texts) -> Result<ExitCode
     }
     let (session, file) = terminal::open(&args.file, View::default(), texts)?;
     let session = session.if_locked(args.lock.if_locked());
-    ops::database::switchover(&session, &file, args.to.as_deref()).await.map(|_| ExitCode::SUCCESS)
+    ops::database::switchover(&session, &file, args.to.as_deref()).await.map(|change| finish(&change))
 }
 
 pub async fn failover(args: &FailoverArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -86,10 +117,15 @@ pub async fn failover(args: &FailoverArgs, texts: &Texts) -> Result<ExitCode, Fa
         return Err(Failure::input(Note::new("db-failover-needs-force")));
     }
     let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
-    ops::database::force_failover(&session, &file, args.to.as_deref()).await.map(|_| ExitCode::SUCCESS)
+    ops::database::force_failover(&session, &file, args.to.as_deref()).await.map(|change| finish(&change))
 }
 
 pub async fn reinit(args: &ReinitArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
-    ops::database::reinitialize(&session, &file, &args.host).await.map(|_| ExitCode::SUCCESS)
+    ops::database::reinitialize(&session, &file, &args.host).await.map(|change| finish(&change))
+}
+
+fn finish(change: &RoleChange) -> ExitCode {
+    render::result(&json!({ "host": change.host, "tookMs": change.took.as_millis() }));
+    ExitCode::SUCCESS
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually, options};
 
-const FILE: &str = "\
+pub const FILE: &str = "\
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata: { name: demo }

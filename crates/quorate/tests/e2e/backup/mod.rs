@@ -1,6 +1,7 @@
 //! Backup and restore: point-in-time recovery works, a tampered backup is refused, an unreachable target leaves no
 //! partial files, and no secret leaks.
 
+mod commands;
 mod events;
 mod files_backup;
 mod load;

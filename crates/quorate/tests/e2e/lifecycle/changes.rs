@@ -7,6 +7,7 @@ use super::site::Site;
 use crate::changes::upgrade::offer_newer_packages;
 use crate::console::cluster::Client;
 use crate::everyday::scene::Mode;
+use crate::messages::{Says, msg};
 use crate::support::web::Load;
 use crate::support::{CommandOutput, HOSTS};
 
@@ -29,6 +30,13 @@ pub fn restart_services(site: &mut Site) {
     site.run("service restart store --yes");
     assert!(instances().iter().all(|instance| !before.contains(instance)));
     load.assert_none_failed();
+}
+
+pub fn stop_and_start_services(site: &mut Site) {
+    site.run("service stop web store --yes");
+    assert!(site.demo.status().expect(4).stdout.says(msg!("note-service-stopped")));
+    site.demo.assert_plan_is_empty();
+    site.run("service start web store --yes");
 }
 
 pub fn change_setting(site: &mut Site) {

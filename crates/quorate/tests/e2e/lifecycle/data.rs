@@ -19,35 +19,45 @@ fn assert_on_all_members(site: &Site, query: &str, expected: &str) {
 pub fn restore_table(site: &mut Site) {
     let table = format!("platform.orders{}", site.next_serial());
     site.sql(site.writer, &format!("CREATE TABLE {table} ({COLUMNS}); INSERT INTO {table} (id) VALUES (1)"));
-    let backups = || site.run("db backup --list --json").json()["backups"].as_array().unwrap().len();
+    let backups = || site.run("backup list db --json").json()["backups"].as_array().unwrap().len();
     let before = backups();
-    site.run("db backup");
+    site.run("backup create db");
     assert_eq!(backups(), before + 1);
     let rows = site
         .sql(site.writer, &format!("INSERT INTO {table} (id) VALUES (2); SELECT * FROM {table}; DROP TABLE {table}"));
     let found = site.run(&format!("db search --table {table} --since 1m")).stdout;
     let advice = found.split('`').find_map(|it| it.strip_prefix("quorate ")).unwrap_or_else(|| panic!("{found}"));
-    let advice = advice.replace(&site.path("cluster.yaml"), "");
-    site.run(&format!("{advice} --table {table} --yes"));
+    site.run(advice);
+    site.run(&format!("{} --table {table} --yes", advice.replace("backup verify", "backup restore")));
     assert_on_all_members(site, &format!("SELECT * FROM {table}_restored"), &rows);
 }
 
 pub fn restore_files(site: &mut Site) {
     let name = format!("upload{}", site.next_serial());
     site.demo.sh("node2", &format!("echo {name} > /shared/{name}"));
-    site.run("storage backup");
+    site.run("backup create files");
+    site.run("backup list files");
+    site.run("backup verify files latest");
     site.demo.sh("node2", &format!("rm /shared/{name}"));
-    site.run(&format!("storage restore latest --path {name} --as restored-{name}"));
+    site.run(&format!("backup restore files latest --path {name} --as restored-{name} --yes"));
     assert_eq!(site.demo.sh("node3", &format!("cat /shared/restored-{name}/{name}")).trim(), name);
 }
 
 pub fn restore_etcd(site: &mut Site) {
+    site.demo.etcdctl("node1", "put marker stored");
+    site.run("backup create etcd");
+    site.run("backup list etcd");
+    site.demo.etcdctl("node1", "put marker overwritten");
+    site.run("backup verify etcd latest");
+    site.run("backup restore etcd latest --replace --yes");
+    assert_eq!(site.demo.etcdctl("node3", "get marker --print-value-only"), "stored\n");
+}
+
+pub fn restore_etcd_from_a_file(site: &mut Site) {
     let file = site.path("etcd.snapshot");
     site.demo.etcdctl("node1", "put marker saved");
-    site.run("snapshot take");
-    site.run("snapshot list");
+    site.run(&format!("snapshot save {file}"));
     site.demo.etcdctl("node1", "put marker overwritten");
-    site.run(&format!("snapshot save {file} --backup latest"));
     site.run(&format!("snapshot restore {file} --replace --yes"));
     assert_eq!(site.demo.etcdctl("node3", "get marker --print-value-only"), "saved\n");
     std::fs::remove_file(file).unwrap();

@@ -30,9 +30,12 @@ const STAGES: &[Stage] = &[
          config show, config diff, config revisions, support-bundle"),
     ("service-update", First, Seamless, changes::update_service, "apply"),
     ("service-restart", Second, Handover, changes::restart_services, "service restart"),
+    ("service-stop", Second, Outage, changes::stop_and_start_services, "service stop, service start"),
     ("setting", Second, Handover, changes::change_setting, "apply"),
-    ("restore", Second, Handover, data::restore_table, "db backup, db search, db restore"),
-    ("files-restore", Second, Seamless, data::restore_files, "storage backup, storage restore"),
+    ("restore", Second, Handover, data::restore_table,
+        "backup create db, backup list db, backup verify db, db search, backup restore db"),
+    ("files-restore", Second, Seamless, data::restore_files,
+        "backup create files, backup list files, backup verify files, backup restore files"),
     ("import", First, Seamless, data::import, "db import, db cutover"),
     ("passwords", First, Seamless, changes::rotate_passwords, "secret rotate, secret show"),
     ("stuck-run", First, Handover, maintenance::operate_during_a_stuck_run, "node undrain"),
@@ -49,7 +52,9 @@ const STAGES: &[Stage] = &[
     ("readdress", First, Outage, hosts::readdress, "node readdress"),
     ("lost-host", Second, Outage, hosts::replace_lost_and_running, "node replace, node clean"),
     ("authorities", First, Handover, changes::rotate_cas, "secret rotate"),
-    ("etcd-restore", Second, Outage, data::restore_etcd, "snapshot take, snapshot list, snapshot save, snapshot restore"),
+    ("etcd-restore", Second, Outage, data::restore_etcd,
+        "backup create etcd, backup list etcd, backup verify etcd, backup restore etcd"),
+    ("etcd-file-restore", Second, Outage, data::restore_etcd_from_a_file, "snapshot save, snapshot restore"),
 ];
 const REPLICATION_ONLY: [&str; 2] = ["replicas", "forced-failover"];
 /// Always last, because it deletes the history.

@@ -18,8 +18,13 @@ use crate::everyday::{SCENARIOS, catch_panic, select};
 use crate::support::{CommandOutput, HOSTS, eventually};
 
 /// Commands that the operator completes by repeating them.
-const RESUMABLE: [&str; 5] =
-    ["apply --yes", "secret rotate --authorities --yes", "service restart web --yes", "db backup", "storage backup"];
+const RESUMABLE: [&str; 5] = [
+    "apply --yes",
+    "secret rotate --authorities --yes",
+    "service restart web --yes",
+    "backup create db",
+    "backup create files",
+];
 
 #[test]
 fn replication_passes_the_soak_test() {
@@ -57,7 +62,7 @@ fn soak(lab: &str, mode: Mode) {
                 let (name, fault, expected) = faults.next().unwrap();
                 let passed = site.observe(name, Operator::First, Impact::Fault(expected), |site| fault(site));
                 // A fault can leave a gap in the binary logs, which `status` reports ten minutes later.
-                (name.to_owned(), passed && catch_panic(|| site.run("db backup")).is_ok())
+                (name.to_owned(), passed && catch_panic(|| site.run("backup create db")).is_ok())
             }
             _ => {
                 let (command, host) = (operations.next().unwrap(), *HOSTS.choose(&mut random).unwrap());

@@ -239,7 +239,8 @@ fn a_dropped_schema_is_reported(demo: &Demo) {
     demo.sh("node1", "mariadb -e 'DROP DATABASE platform'");
     let output = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        output.says(msg!("note-schemas-missing", schemas = "platform*")) && output.contains("quorate db restore"),
+        output.says(msg!("note-schemas-missing", schemas = "platform*"))
+            && output.contains("quorate backup restore db"),
         "{output}"
     );
     demo.apply().expect(0);

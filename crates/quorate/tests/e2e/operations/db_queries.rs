@@ -95,7 +95,7 @@ fn db_search_finds_the_restore_point_just_before_a_drop() {
     assert_eq!(statements, expected, "{all}");
     let [backup, until] = ["backup", "until"].map(|field| all["statements"][0][field].as_str().unwrap());
     let output = search(&["--table", "orders", "--since", "1h"], 0).stdout;
-    assert!(output.contains(&format!("quorate db restore {backup} --until {until}")), "{output}");
+    assert!(output.contains(&format!("quorate backup verify db {backup} --until {until}")), "{output}");
     assert!(!output.contains("carts") && !format!("{all}{output}").contains("planted"), "{output}");
     assert!(search(&["--until", "1h"], 0).stdout.says(msg!("search-none")));
 

@@ -174,7 +174,7 @@ fn backup_host_server_fails(demo: &Demo) {
     eventually("the cause is named", LIMIT, || demo.run(&["db", "status"]).stdout.says(&cause));
     let output = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        output.says(&cause) && output.contains(&format!("`quorate db reinit node3 {}`", demo.file().display())),
+        output.says(&cause) && output.contains(&format!("`quorate db reinit node3 --file {}`", demo.file().display())),
         "{output}"
     );
 

@@ -1,0 +1,193 @@
+//! Selects the cluster file: by `--file` or the positional argument, else by `QUORATE_FILE`, else `cluster.yaml`.
+//!
+//! A command only declares an argument `file` with a default. This module adds the option, and makes the selected file
+//! that argument's default. Commands on hosts have no such argument, so the variable cannot affect them.
+
+use std::path::{Path, PathBuf};
+
+use clap::parser::ValueSource;
+use clap::{Arg, ArgMatches, Command, value_parser};
+use wire::Note;
+
+pub const DEFAULT: &str = "cluster.yaml";
+pub const HELP: &str = "The cluster file; defaults to $QUORATE_FILE, or else cluster.yaml";
+const ARGUMENT: &str = "file";
+const OPTION: &str = "cluster_file";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Origin {
+    /// The command's own argument, given or by default.
+    Argument,
+    Option,
+    Variable,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct Selection {
+    pub path: PathBuf,
+    pub origin: Origin,
+}
+
+/// The value of `QUORATE_FILE`, unless it is empty.
+pub fn variable() -> Option<PathBuf> {
+    std::env::var_os("QUORATE_FILE").filter(|value| !value.is_empty()).map(PathBuf::from)
+}
+
+fn is_file_argument(argument: &Arg) -> bool {
+    argument.get_id() == ARGUMENT && !argument.get_default_values().is_empty()
+}
+
+fn takes_file(command: &Command) -> bool {
+    command.get_arguments().any(is_file_argument) || command.get_subcommands().any(takes_file)
+}
+
+/// Adds `--file` to each command that takes a cluster file and to its parents, and hides the positional argument.
+///
+/// It is not a global option of clap, because `-f` means `--follow` in `logs` and `history`.
+pub fn add_option(command: Command) -> Command {
+    if !takes_file(&command) {
+        return command;
+    }
+    let hide = |it: Arg| if is_file_argument(&it) && it.is_positional() { it.hide(true) } else { it };
+    let command = command.mut_subcommands(add_option).mut_args(hide);
+    if command.get_arguments().any(|it| it.get_long() == Some("file")) {
+        return command;
+    }
+    let short = command.get_arguments().all(|it| it.get_short() != Some('f')).then_some('f');
+    let option = Arg::new(OPTION).long("file").short(short).value_name("CLUSTER.YAML").help(HELP);
+    command.arg(option.value_parser(value_parser!(PathBuf)))
+}
+
+/// Makes `path` the default cluster file of every command.
+pub fn with_default(command: Command, path: &Path) -> Command {
+    let set = |it: Arg| if is_file_argument(&it) { it.default_value(path.as_os_str().to_owned()) } else { it };
+    command.mut_args(set).mut_subcommands(|command| with_default(command, path))
+}
+
+/// The cluster file of a command line; `None` if the command takes none.
+pub fn select(matches: &ArgMatches, variable: Option<PathBuf>) -> Result<Option<Selection>, Note> {
+    let path = |matches: &ArgMatches, id| matches.try_get_one::<PathBuf>(id).ok().flatten().cloned();
+    let options: Vec<_> = super::levels(matches).filter_map(|level| path(level, OPTION)).collect();
+    let command = super::levels(matches).last().unwrap_or(matches);
+    let Some(argument) = path(command, ARGUMENT) else {
+        return if options.is_empty() { Ok(None) } else { Err(Note::new("file-option-unused")) };
+    };
+    let is_given = command.value_source(ARGUMENT) == Some(ValueSource::CommandLine);
+    let given = if is_given { Some(argument.clone()) } else { in_place_of_optional_argument(matches) };
+    let mut named = given.iter().chain(&options);
+    if let Some(first) = named.next()
+        && let Some(second) = named.find(|it| std::path::absolute(it).ok() != std::path::absolute(first).ok())
+    {
+        return Err(Note::new("file-named-twice").with("first", first.display()).with("second", second.display()));
+    }
+    let (path, origin) = match (given, options.into_iter().next(), variable) {
+        (Some(path), ..) => (path, Origin::Argument),
+        (None, Some(path), _) => (path, Origin::Option),
+        (None, None, Some(path)) => (path, Origin::Variable),
+        (None, None, None) => (argument, Origin::Argument),
+    };
+    Ok(Some(Selection { path, origin }))
+}
+
+/// Where the positional argument before the cluster file is optional or a list, clap assigns the file to that argument.
+fn in_place_of_optional_argument(matches: &ArgMatches) -> Option<PathBuf> {
+    let path = match matches.subcommand()? {
+        ("logs", logs) => logs.get_one::<String>("component").filter(|it| is_path_of_logs(it)),
+        ("platform", platform) => {
+            platform.subcommand_matches("restore")?.get_one::<String>("set").filter(|it| has_path_characters(it))
+        }
+        ("service", service) => {
+            let mut names = service.subcommand()?.1.try_get_many::<String>("names").ok()??;
+            names.next_back().filter(|it| has_path_characters(it))
+        }
+        _ => None,
+    };
+    path.map(PathBuf::from)
+}
+
+/// A file named like a component needs `./`.
+pub fn is_path_of_logs(arg: &str) -> bool {
+    let is_yaml =
+        Path::new(arg).extension().is_some_and(|it| ["yaml", "yml", "json"].iter().any(|extension| it == *extension));
+    is_yaml || arg == "-" || arg.starts_with('.') || (arg.contains('/') && !arg.starts_with("service/"))
+}
+
+/// The names of backup sets and services contain no dot or slash.
+pub fn has_path_characters(arg: &str) -> bool {
+    arg.contains(['.', '/'])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::usage::tests::resolve_line;
+
+    #[test]
+    fn an_argument_takes_precedence_over_the_variable_and_the_default() {
+        for (line, without_variable, with_variable) in [
+            ("status", DEFAULT, "env.yaml"),
+            ("status cluster.yaml", DEFAULT, DEFAULT),
+            ("status a.yaml", "a.yaml", "a.yaml"),
+            ("status -f a.yaml", "a.yaml", "a.yaml"),
+            ("status --file=a.yaml ./a.yaml", "./a.yaml", "./a.yaml"),
+            ("-f a.yaml db status", "a.yaml", "a.yaml"),
+            ("backup -f a.yaml verify db latest", "a.yaml", "a.yaml"),
+            ("exec node1 tail -f b.yaml", DEFAULT, "env.yaml"),
+            ("exec -f a.yaml node1", "a.yaml", "a.yaml"),
+            ("-f a.yaml exec node1", "a.yaml", "a.yaml"),
+            ("logs -f", DEFAULT, "env.yaml"),
+            ("logs -f etcd", DEFAULT, "env.yaml"),
+            ("logs -f a.yaml", "a.yaml", "a.yaml"),
+            ("-f a.yaml logs -f etcd", "a.yaml", "a.yaml"),
+            ("history -f --component b.yaml", DEFAULT, "env.yaml"),
+            ("platform restore latest", DEFAULT, "env.yaml"),
+            ("platform restore a.conf", "a.conf", "a.conf"),
+            ("service stop web store", DEFAULT, "env.yaml"),
+            ("service stop web a.yaml", "a.yaml", "a.yaml"),
+            ("lab up -f a.yaml", "a.yaml", "a.yaml"),
+        ] {
+            for (variable, expected) in [(None, without_variable), (Some("env.yaml"), with_variable)] {
+                let resolved = resolve_line(line, variable).unwrap();
+                let selection = resolved.file.unwrap();
+                assert_eq!(selection.path, Path::new(expected), "{line}");
+                assert_eq!(selection.origin == Origin::Variable, expected == "env.yaml", "{line}");
+                // The command itself receives the same file.
+                assert!(format!("{:?}", resolved.cli).contains(&format!("{expected:?}")), "{line}: {:?}", resolved.cli);
+            }
+        }
+    }
+
+    #[test]
+    fn two_different_files_and_an_unused_file_are_refused() {
+        for (line, code) in [
+            ("status -f a.yaml b.yaml", "file-named-twice"),
+            ("-f a.yaml status -f b.yaml", "file-named-twice"),
+            ("-f a.yaml exec -f b.yaml node1", "file-named-twice"),
+            ("logs b.yaml --file a.yaml", "file-named-twice"),
+            ("service stop web b.yaml -f a.yaml", "file-named-twice"),
+            ("-f a.yaml init", "file-option-unused"),
+            ("-f a.yaml lab up 3", "file-option-unused"),
+            ("-f a.yaml backup take", "file-option-unused"),
+        ] {
+            assert_eq!(resolve_line(line, None).err().as_deref(), Some(code), "{line}");
+        }
+    }
+
+    #[test]
+    fn the_variable_does_not_affect_commands_without_a_cluster_file() {
+        for line in ["init", "lab up 3", "engines build", "bundle create", "backup take", "backup files", "watchdog"] {
+            let [unset, set] = [None, Some("env.yaml")].map(|variable| resolve_line(line, variable).unwrap());
+            assert_eq!((set.file, format!("{:?}", set.cli)), (None, format!("{:?}", unset.cli)), "{line}");
+        }
+    }
+
+    #[test]
+    fn cluster_file_arguments_are_distinguished_from_component_names() {
+        for file in ["shop.yaml", "service/a.yml", "-", "./etcd", "/dev/fd/63", "sites/shop"] {
+            assert!(is_path_of_logs(file), "{file}");
+        }
+        for component in ["etcd", "service/shop", "shop", "mariadb.service"] {
+            assert!(!is_path_of_logs(component), "{component}");
+        }
+    }
+}

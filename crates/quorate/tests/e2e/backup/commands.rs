@@ -1,0 +1,57 @@
+//! `quorate backup` means the same for the database, the shared files and etcd, and prints one JSON document.
+
+use super::files_backup::FILE;
+use crate::messages::{Says, msg};
+use crate::support::{Demo, options};
+
+#[test]
+fn each_kind_of_backup_is_created_listed_verified_and_restored() {
+    let filesystems = vec!["/srv/glusterfs=400M".parse().unwrap()];
+    let demo = Demo::with_options(FILE, lab::Options { filesystems, bare: false, ..options("e2e-backup-commands", 3) });
+    demo.add_backups("single: {}", "single: {}\n    backup: { to: { directory: { path: /srv/backup } } }");
+    demo.sh("node1", "mkdir /srv/backup");
+    let run = |line: &str| demo.run(&Vec::from_iter(line.split(' ').chain(["--json"])));
+    assert!(run("apply --yes").expect(0).json()["outcomes"].is_object());
+    let sql = |statement: &str| demo.sh("node1", &format!("mariadb -NBe \"{statement}\""));
+    let write = |value: &str| {
+        sql(&format!("REPLACE INTO app.t VALUES (1, '{value}')"));
+        demo.sh("node1", &format!("echo {value} > /grdata/f"));
+        demo.etcdctl("node1", &format!("put marker {value}"));
+    };
+    let read = |path: &str| {
+        let marker = demo.etcdctl("node1", "get marker --print-value-only");
+        [sql("SELECT v FROM app.t"), demo.sh("node1", &format!("cat /grdata/{path}")), marker]
+    };
+    sql("CREATE TABLE app.t (id INT PRIMARY KEY, v TEXT)");
+    write("old");
+    let names = [("db", "/backup/record/name"), ("files", "/backups/0/name"), ("etcd", "/backup/name")];
+    let names = names.map(|(kind, pointer)| {
+        let created = run(&format!("backup create {kind} --yes")).expect(0).json();
+        (kind, created.pointer(pointer).unwrap_or_else(|| panic!("{created:#}")).as_str().unwrap().to_owned())
+    });
+    write("new");
+
+    let selections = [" --table app.t --replace", " --as back", " --replace"];
+    for ((kind, name), selection) in names.iter().zip(selections) {
+        assert!(run(&format!("backup list {kind}")).expect(0).json().to_string().contains(name));
+        assert_eq!(run(&format!("backup verify {kind} latest")).expect(0).json()["backup"], **name);
+        let unknown = run(&format!("backup verify {kind} 20200101T000000Z-node1"));
+        assert!(unknown.code != 0 && unknown.json()["errors"][0]["code"].is_string(), "{unknown:?}");
+        let declined = run(&format!("backup restore {kind} latest{selection}")).expect(2);
+        assert!(declined.json()["errors"][0]["code"].as_str().unwrap().ends_with("-declined"), "{declined:?}");
+        assert!(declined.stderr.contains(name) && declined.stderr.says(msg!("confirm-needs-yes")), "{declined:?}");
+    }
+    assert_eq!(run("backup restore etcd latest --yes").expect(2).json()["errors"][0]["code"], "snapshot-etcd-works");
+    assert_eq!(read("f"), ["new\n"; 3]);
+
+    for ((kind, name), selection) in names.iter().zip(selections) {
+        assert!(run(&format!("backup restore {kind} {name}{selection} --yes")).expect(0).json().is_object());
+    }
+    assert_eq!(read("back/f"), ["old\n"; 3]);
+    assert_eq!(std::fs::read_dir(demo.state().join("quorate/demo/downloads")).unwrap().count(), 0);
+
+    demo.sh("node1", "truncate -s -1 /srv/backup/demo/files/*.age");
+    assert!(run("backup verify files latest").expect(1).json()["errors"].is_array());
+    assert_eq!(run("node ok-to-stop node1").expect(1).json()["errors"].as_array().map(Vec::is_empty), Some(false));
+    assert!(run("node drain node3 --yes").expect(0).json()["hosts"].is_array());
+}
