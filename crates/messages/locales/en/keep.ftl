@@ -1,6 +1,6 @@
 # Keys, and backups that are there on the day when they are needed.
 
-note-key-kept-backup = the backup key on this machine was updated to the cluster's current key. The previous key is kept as { $paths }, and `quorate db restore` uses it automatically for older backups
+note-key-kept-backup = the backup key on this machine was updated to the cluster's current key. The previous key is kept as { $paths }, and `quorate backup restore db` uses it automatically for older backups
 note-key-made-backup = backups are encrypted with the key { $path }. Store a copy elsewhere: if the hosts and this machine are lost, backups cannot be decrypted without it
 note-key-made-root = created the root CA key { $path }. Back it up: the hosts have no copy, and it is needed to renew the intermediate CA
 note-key-root-outdated = { $path } does not match the cluster's current root CA, so this machine cannot renew the intermediate CA. Copy all `root-ca*` files from the machine that last created or rotated the CAs. Keep the old key as `root-ca-old.key`: external clients may still trust its CA
@@ -29,7 +29,7 @@ note-rotate-plan-encryption-key = The Kubernetes encryption key will be rotated:
 note-rotate-plan-authorities = The CAs will be rotated in up to three rolling passes. This is the next one:
 note-rotate-needs-all = cannot rotate several kinds of secrets while a host is unreachable. Restore access, or rotate only the urgent password with --account
 note-secret-given = the password of { $name } comes from `passwordFrom` in the cluster file: change it there and run `quorate apply`
-note-secret-backup-key-rotated = The backup key was rotated. Store a copy of the new `backup.key` elsewhere, then create new backups with `quorate db backup` and `quorate storage backup`. Older backups need the old key, which is kept next to the new one, here and on the control hosts. If the old key was compromised, delete those backups when you no longer need them.
+note-secret-backup-key-rotated = The backup key was rotated. Store a copy of the new `backup.key` elsewhere, then create new backups with `quorate backup create db` and `quorate backup create files`. Older backups need the old key, which is kept next to the new one, here and on the control hosts. If the old key was compromised, delete those backups when you no longer need them.
 note-secret-as-before = interrupted before the rotation started: the old secret is still valid. Rerun this command to rotate it
 note-secret-not-everywhere = the new secret has not reached all hosts. Fix the errors above, then run `quorate apply`. Clients may already need the new password; print it with `quorate secret show ACCOUNT`
 note-authority-announce = Step 1 of 3: trusting the new CAs alongside the old ones
@@ -70,10 +70,10 @@ note-node-now-authorities = Rotating the CAs, because the disks of { $hosts } an
 
 ## Snapshots of etcd
 
-note-snapshot-before-upgrade = A pre-upgrade snapshot is stored with the backups for at least a day. Find it with `quorate snapshot list --kubernetes`; to keep it longer, download it with `snapshot save --kubernetes --backup`.
+note-snapshot-before-upgrade = A pre-upgrade snapshot is stored with the backups for at least a day. Find it with `quorate backup list etcd --kubernetes`; to keep it longer, download it with `snapshot save --kubernetes --backup`.
 note-apply-no-snapshot = cannot upgrade Kubernetes: the pre-upgrade snapshot failed, and a rollback is impossible without one. Fix the cause, or run `quorate snapshot save --kubernetes` and then `quorate apply --no-backup`
 note-snapshot-other-minor = This snapshot is from Kubernetes { $of }, but the cluster runs { $runs }, which may be unable to read it. A restore does not change the version. To return to { $of }, run `destroy --delete-data`, `apply` with that version, and then this command
-note-snapshot-taken = The snapshots are stored with the backups. List them with `quorate snapshot list`.
+note-snapshot-taken = The snapshots are stored with the backups. List them with `quorate backup list etcd`.
 snapshot-saved = Saved { $path } ({ $size } KiB). Protect this file: it exposes all etcd data.
 snapshot-list = etcd snapshots: { $count }; the latest, { $name }, is { $age } old
 snapshot-list-of-another = etcd snapshots from another cluster with the same name: { $count }; the latest, { $name }, is { $age } old
@@ -84,7 +84,7 @@ note-snapshot-absent-minority-kubernetes = { $hosts } is unreachable and keeps i
 note-snapshot-corrupt-alarm = etcd's CORRUPT alarm is active, so its data may be damaged. Prefer an earlier snapshot for a restore, and run `quorate status`
 note-snapshot-failed = the etcd snapshot failed: { $error }
 note-snapshots-late = the latest etcd snapshot is { $hours } h old ({ $at }): later writes cannot be recovered if all members are lost. Last error: { $error }. Check `journalctl -u quorate-binlogs -u quorate-snapshots`
-note-snapshot-unknown = etcd snapshot { $snapshot } not found in { $target }. List the snapshots with `quorate snapshot list` (add `--kubernetes` for Kubernetes)
+note-snapshot-unknown = etcd snapshot { $snapshot } not found in { $target }. List the snapshots with `quorate backup list etcd` (add `--kubernetes` for Kubernetes)
 note-snapshot-no-member = all etcd members are unreachable: { $hosts }
 note-snapshot-exists = { $path } already exists and was not overwritten. Choose another name
 note-snapshot-unwritable = cannot write { $path }: { $error }
@@ -93,14 +93,14 @@ note-snapshot-damaged = { $path } is not a valid etcd snapshot: checksum mismatc
 note-snapshot-etcd-works = etcd has a quorum, and restoring would discard all writes since the snapshot. Add --replace to restore anyway
 note-snapshot-etcd-has-data = { $hosts } has etcd data newer than any snapshot, or is unreachable and may have it. Recover from that data with `quorate apply --recover-with HOST`, or add --replace to discard it
 note-snapshot-restored = The snapshot was restored on one member. Joining the other members.
-note-snapshot-of-another = This snapshot is from the current cluster. For the latest snapshot of a lost cluster with the same name, use `--backup { $name }`.
+note-snapshot-of-another = This snapshot is from the current cluster. For the latest snapshot of a lost cluster with the same name, use `{ $name }` instead of `latest`.
 note-snapshot-not-whole = the received snapshot was incomplete and was discarded. Rerun this command
 note-snapshot-database-waits = The database will stay down after this restore: { $hosts } is unreachable and may have writes that no other host has. Power it on, unless it is permanently lost. Then run `quorate apply --recover-with HOST` to promote the most up-to-date server
 note-snapshot-cut-off = the restore was interrupted: { $error }. etcd is stopped on all hosts, and only some have moved their data aside. Rerun this command with --replace
 note-snapshot-nothing-there = the cluster is not deployed yet. Run `quorate apply`, then rerun this command with --replace
 snapshot-finishing = Finishing the etcd restore, which takes a few seconds. Press Ctrl-C again to exit immediately; you must then rerun this command with --replace.
 note-snapshot-then-apply = interrupted after the snapshot was restored on one etcd member. Run `quorate apply{ $word }` to join the other members
-snapshot-list-empty = There are no etcd snapshots yet. They are taken hourly; take one now with `quorate snapshot take`.
+snapshot-list-empty = There are no etcd snapshots yet. They are taken hourly; take one now with `quorate backup create etcd`.
 snapshot-column-name = SNAPSHOT
 snapshot-column-by = TAKEN BY
 snapshot-by-this = this cluster

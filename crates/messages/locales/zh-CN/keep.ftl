@@ -1,6 +1,6 @@
 # 密钥，以及在需要之日仍在的备份。
 
-note-key-kept-backup = 本集群的备份密钥与这台机器上原有的不同；原密钥已保留为 { $paths }，仍可解密原有的备份，`quorate db restore` 会自动尝试它
+note-key-kept-backup = 本集群的备份密钥与这台机器上原有的不同；原密钥已保留为 { $paths }，仍可解密原有的备份，`quorate backup restore db` 会自动尝试它
 note-key-made-backup = 备份使用 { $path } 加密。请在别处保存它的副本：主机和这台机器都丢失后，没有此密钥将无法解密备份
 note-key-made-root = 已创建根 CA 私钥 { $path }。请备份：主机上没有副本，续期中间 CA 时需要它
 note-key-root-outdated = { $path } 与集群当前的根 CA 不匹配，本机无法续期中间 CA。请从最近创建或轮换 CA 的机器复制所有 `root-ca*` 文件。请将旧私钥保留为 `root-ca-old.key`：外部客户端可能仍信任它的 CA
@@ -29,7 +29,7 @@ note-rotate-plan-encryption-key = 将轮换 Kubernetes 加密密钥：
 note-rotate-plan-authorities = CA 将通过最多三轮滚动变更完成轮换。下一轮如下：
 note-rotate-needs-all = 有主机无法连接时不能同时轮换多种机密。请恢复访问，或用 --account 只轮换紧急的密码
 note-secret-given = { $name } 的密码来自集群文件中的 `passwordFrom`：请在那里修改，然后运行 `quorate apply`
-note-secret-backup-key-rotated = 新备份改用新密钥加密：请在别处保存一份新的 `backup.key`。`quorate db backup` 和 `quorate storage backup` 会立即生成第一份。之前的备份仍需要旧密钥：它与新密钥一起保留，控制主机上也有。如果旧密钥被盗，请在不再需要旧备份时将其删除。
+note-secret-backup-key-rotated = 新备份改用新密钥加密：请在别处保存一份新的 `backup.key`。`quorate backup create db` 和 `quorate backup create files` 会立即生成第一份。之前的备份仍需要旧密钥：它与新密钥一起保留，控制主机上也有。如果旧密钥被盗，请在不再需要旧备份时将其删除。
 note-secret-as-before = 轮换开始前已中断：旧的密码或密钥仍然有效。要更换，请重新运行此命令
 note-secret-not-everywhere = 新的密码或密钥正在生效，但尚未到达所有主机。请先处理上面报告的问题，再运行 `quorate apply`。客户端可能已经需要新密码：`quorate secret show 账号` 可显示
 note-authority-announce = 第 1 步（共 3 步）：同时信任新旧 CA
@@ -70,10 +70,10 @@ note-node-now-authorities = { $hosts } 的磁盘及其副本中存有有效证�
 
 ## etcd 快照
 
-note-snapshot-before-upgrade = 升级前的快照已保存到备份目标，至少保留一天。可用 `quorate snapshot list --kubernetes` 查看，用 `snapshot save --kubernetes --backup` 长期保存。
+note-snapshot-before-upgrade = 升级前的快照已保存到备份目标，至少保留一天。可用 `quorate backup list etcd --kubernetes` 查看，用 `snapshot save --kubernetes --backup` 长期保存。
 note-apply-no-snapshot = Kubernetes 未升级：无法取得快照，而它是回退的唯一途径。请排除故障，或者先用 `quorate snapshot save --kubernetes` 保存一份，再运行 `quorate apply --no-backup`
 note-snapshot-other-minor = 这份快照来自 Kubernetes { $of }，而集群运行的是 { $runs }。恢复不会改变版本，一个版本存储的内容另一个版本可能无法读取。要回到 { $of }：先 `destroy --delete-data`，再以该版本 `apply`，然后运行此命令
-note-snapshot-taken = 快照已保存到备份目标；可用 `quorate snapshot list` 查看。
+note-snapshot-taken = 快照已保存到备份目标；可用 `quorate backup list etcd` 查看。
 snapshot-saved = 已保存到 { $path }，{ $size } KiB。该文件包含 etcd 的全部数据，请妥善保管。
 snapshot-list = { $count } 个 etcd 快照；最新的 { $name } 距今 { $age }
 snapshot-list-of-another = { $count } 个同名的另一个集群的 etcd 快照；最新的 { $name } 距今 { $age }
@@ -84,7 +84,7 @@ note-snapshot-absent-minority-kubernetes = 无法连接 { $hosts }，它仍保�
 note-snapshot-corrupt-alarm = etcd 的 CORRUPT 告警已触发，其数据可能已损坏。恢复时请优先使用更早的快照，并运行 `quorate status`
 note-snapshot-failed = 未能取得 etcd 快照：{ $error }
 note-snapshots-late = 最新的 etcd 快照距今 { $hours } 小时（{ $at }）：若所有成员丢失，此后写入的内容也会丢失。最近的错误：{ $error }。请查看 `journalctl -u quorate-binlogs -u quorate-snapshots`
-note-snapshot-unknown = { $target } 中没有名为 { $snapshot } 的 etcd 快照。`quorate snapshot list` 会列出现有的快照，加上 `--kubernetes` 则列出 Kubernetes 的快照
+note-snapshot-unknown = { $target } 中没有名为 { $snapshot } 的 etcd 快照。`quorate backup list etcd` 会列出现有的快照，加上 `--kubernetes` 则列出 Kubernetes 的快照
 note-snapshot-no-member = 无法连接任何 etcd 成员：{ $hosts }
 note-snapshot-exists = { $path } 已存在，未被覆盖。请使用其他文件名
 note-snapshot-unwritable = 无法写入 { $path }：{ $error }
@@ -93,14 +93,14 @@ note-snapshot-damaged = { $path } 不是完整的 etcd 快照：摘要不符。�
 note-snapshot-etcd-works = etcd 仍有多数派，恢复会放弃快照之后写入的内容。如果确实需要，请加上 --replace
 note-snapshot-etcd-has-data = { $hosts } 有 etcd 的数据，或无法连接而可能有数据；它们比任何快照都新。`quorate apply --recover-with HOST` 可以从这些数据恢复。如需丢弃，请加上 --replace
 note-snapshot-restored = 快照已在一个成员上恢复，正在加入其他成员。
-note-snapshot-of-another = 这是当前集群的快照。如果需要已丢失的同名集群的数据，请指定它最新的快照：`--backup { $name }`。
+note-snapshot-of-another = 这是当前集群的快照。如果需要已丢失的同名集群的数据，请指定它最新的快照：`{ $name }`。
 note-snapshot-not-whole = 收到的不是完整的快照，未保存。请重新运行此命令
 note-snapshot-database-waits = 这次恢复之后数据库将保持停机，因为无法连接 { $hosts }，而它可能有其他主机没有的写入。除非它已永久丢失，否则请先开机；然后 `quorate apply --recover-with 主机` 会将数据最新的主机提升为主库
 note-snapshot-cut-off = 恢复已中断：所有主机的 etcd 均已停止，只有部分主机移走了原有数据（数据保留在主机上）。请加上 --replace 重新运行此命令。原因：{ $error }
 note-snapshot-nothing-there = 这些主机上尚未部署任何内容：请先运行 `quorate apply`，再加上 --replace 运行此命令
 snapshot-finishing = 正在完成 etcd 恢复，需要数秒。再按一次 Ctrl-C 立即退出：之后请加上 --replace 重新运行此命令。
 note-snapshot-then-apply = 已停止：快照已在一个 etcd 成员上恢复。`quorate apply{ $word }` 让其他成员加入它
-snapshot-list-empty = 备份目标上还没有 etcd 快照；每小时会生成一个，也可用 `quorate snapshot take` 立即生成。
+snapshot-list-empty = 备份目标上还没有 etcd 快照；每小时会生成一个，也可用 `quorate backup create etcd` 立即生成。
 snapshot-column-name = 快照
 snapshot-column-by = 来源
 snapshot-by-this = 本集群

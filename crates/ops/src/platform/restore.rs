@@ -3,7 +3,6 @@
 //! etcd comes last, because its restore starts the pods again. Until then the nodes stay suspended, even across a
 //! reboot.
 
-use std::fs;
 use std::path::PathBuf;
 
 use model::{Cluster, HostName};
@@ -77,7 +76,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let set_version = (file_version != set.version)
         .then(|| Note::new("platform-restore-set-version").with("version", &set.version).with("named", &file_version));
 
-    let (keys, download) = (client.keys(options.key_file.as_deref()).await?, Download::new(file)?);
+    let (keys, download) = (client.keys(options.key_file.as_deref()).await?, snapshot::Download::new(&file.directory)?);
     boxed(|| snapshot::fetch_kubernetes(&mut client, &set.snapshot, keys.clone(), &download.snapshot)).await?;
     let etcd =
         boxed(|| snapshot::PreparedRestore::for_kubernetes(session, file, download.snapshot.clone(), quiet_mode()))
@@ -163,30 +162,6 @@ async fn start_platform(session: &Session, file: &ClusterFile, needs_release: bo
     }
     session.report(Level::Progress, Note::new("platform-restore-waiting"));
     login::await_login(session, file).await
-}
-
-/// The decrypted snapshot on this machine. It contains Kubernetes' keys, so it is deleted after use.
-struct Download {
-    directory: PathBuf,
-    snapshot: PathBuf,
-}
-
-impl Download {
-    fn new(file: &ClusterFile) -> Result<Self, Failure> {
-        let directory = file.directory.join("platform-restore");
-        // A killed process may have left the directory behind.
-        let _ = fs::remove_dir_all(&directory);
-        let unwritable =
-            |error| Note::new("snapshot-unwritable").with("path", directory.display()).with("error", error);
-        fs::create_dir_all(&directory).map_err(unwritable)?;
-        Ok(Self { snapshot: directory.join("snapshot"), directory })
-    }
-}
-
-impl Drop for Download {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.directory);
-    }
 }
 
 /// Restores the schemas and the volumes.

@@ -59,7 +59,7 @@ fn every_command_with_a_result_takes_json() {
         ["lab kill", "lab start", "lab pause", "lab resume", "lab cut", "lab inject", "lab heal", "lab down"];
     let exceptions = [&prints_a_file[..], &runs_until_stopped, &relays_output, &has_no_result].concat();
     for (path, command) in leaves(&definition(), "").into_iter().filter(|(path, _)| path != "lab") {
-        let is_exception = exceptions.contains(&path.as_str());
+        let is_exception = exceptions.iter().any(|it| format!("{path} ").starts_with(&format!("{it} ")));
         assert_eq!(has_option(&command, "json"), !is_exception, "{path}");
         if !is_exception && !path.starts_with("lab ") {
             assert!(parsed(&format!("{} --json", shortest_line(&path, &command))).is_json, "{path}");
