@@ -13,7 +13,8 @@ const UNITS = [
 export function formatDuration(ms: number, parts = 2): string {
   const total = Math.max(0, Math.round(ms));
   if (total > 0 && total < 1000) return i18next.t('time.ms', { value: total });
-  if (total < 10_000) return i18next.t('time.s', { value: Math.round(total / 100) / 10 });
+  // Rounded down, as in the history's texts.
+  if (total < 10_000) return i18next.t('time.s', { value: Math.floor(total / 100) / 10 });
   const seconds = Math.floor(total / 1000);
   const first = UNITS.findIndex(([, size]) => seconds >= size);
   let rest = seconds;
@@ -39,8 +40,25 @@ export function formatClock(ms: number): string {
   return `${pad(date.getHours())}:${pad(date.getMinutes())}:${pad(date.getSeconds())}`;
 }
 
-export function formatTime(ms: number): string {
+/** The browser's offset from UTC at that time, such as `UTC+8` or `UTC-3:30`. */
+export function formatZone(ms: number): string {
+  const east = -new Date(ms).getTimezoneOffset();
+  if (east === 0) return 'UTC';
+  const [hours, minutes] = [Math.floor(Math.abs(east) / 60), Math.abs(east) % 60];
+  return `UTC${east > 0 ? '+' : '-'}${hours}${minutes > 0 ? `:${pad(minutes)}` : ''}`;
+}
+
+/** Without the zone: only for lists whose heading shows it. */
+export function formatLocalTime(ms: number): string {
   return `${formatDate(ms)} ${formatClock(ms)}`;
+}
+
+export function formatTime(ms: number): string {
+  return `${formatLocalTime(ms)} ${formatZone(ms)}`;
+}
+
+export function formatUtc(ms: number): string {
+  return `${new Date(ms).toJSON().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
 export function formatBytes(bytes: number): string {

@@ -57,6 +57,7 @@ async function primary(page: Page): Promise<string> {
 
 async function confirmDrill(page: Page) {
   await expectQuestion(page, 'confirmDangerous');
+  await expect(page).toHaveTitle(/^Waiting/);
   await expect(button(page, 'Confirm and proceed')).toBeDisabled();
   await page.getByRole('checkbox', { name: 'I understand' }).check();
   await button(page, 'Confirm and proceed').click();
@@ -90,7 +91,7 @@ test('a backup is restored under a new name', async ({ page }) => {
   const sql = (statement: string) => onHost(host, 'mariadb', '-NBe', statement);
   await sql("CREATE TABLE platform.notes (id SERIAL, text TEXT); INSERT INTO platform.notes (text) VALUES ('kept')");
   await openForm(page, 'Back up now');
-  await start(page, 'quorate db backup');
+  await start(page, 'quorate backup create db');
   await expectRun(page, 'succeeded');
   await sql('DELETE FROM platform.notes');
 
@@ -105,13 +106,13 @@ test('a backup is restored under a new name', async ({ page }) => {
   await schema.press('Enter');
   await page.getByLabel('New schema name').fill('copy');
   await inspect(page, 'restore-form');
-  await start(page, `quorate db restore ${id} --schema platform --as copy`);
+  await start(page, `quorate backup restore db ${id} --schema platform --as copy`);
   await expectQuestion(page, 'confirm');
   await button(page, 'Confirm').click();
   await expectRun(page, 'succeeded');
   await inspect(page, 'restore-done');
   expect(await sql('SELECT text FROM copy.notes')).toBe('kept');
-  await expectInTimeline(page, 'quorate db backup', `quorate db restore ${id}`);
+  await expectInTimeline(page, 'quorate backup create db', `quorate backup restore db ${id}`);
 });
 
 test('a switchover moves the primary', async ({ page }) => {

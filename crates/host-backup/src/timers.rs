@@ -19,8 +19,7 @@ use super::{files, live_server, now_s, ship, snapshots, status, take};
 const VERIFY_AFTER_S: i64 = 30 * 60;
 /// How long to wait for each preferred host to start the file backup, and for the mount to appear after a boot.
 const FILES_WAIT: Duration = Duration::from_secs(120);
-const NOT_DUE_MESSAGE: &str =
-    "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate db backup`";
+const NOT_DUE_MESSAGE: &str = "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate backup create db`";
 
 /// Takes a scheduled backup, unless a host with a shorter delay has started one.
 pub fn run_backup_timer() -> ExitCode {
@@ -96,7 +95,7 @@ pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
         Retry::new(FILES_WAIT, Duration::from_secs(1)).until_true(|| host_system::shared_mount::probe().ok);
         let take = || {
             if !files::list_stored(&context)?.is_due(context.cluster_id(), context.config.interval_s, now_s()) {
-                return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
+                return Ok("no backup is due. To take one now, run `quorate backup create files`".to_owned());
             }
             let _lock = context::try_lock_files()?;
             let created = files::take(&context, private_key()?.as_ref(), ensure_current)?;

@@ -2,7 +2,7 @@
 
 import { useTranslation } from 'react-i18next';
 
-import { formatClock, formatDuration, formatTime } from '../format';
+import { formatClock, formatDuration, formatLocalTime, formatTime, formatZone } from '../format';
 import { useClock } from '../live/useLive';
 
 function Stamp({ ms, children }: { ms: number; children: string }) {
@@ -14,9 +14,10 @@ function Stamp({ ms, children }: { ms: number; children: string }) {
   );
 }
 
-/** The local date and time, or with `clockOnly` the time of day. */
-export function Time({ ms, clockOnly }: { ms: number; clockOnly?: boolean }) {
-  return <Stamp ms={ms}>{clockOnly ? formatClock(ms) : formatTime(ms)}</Stamp>;
+/** The local date and time, or with `clockOnly` the time of day. `zoneless` is for lists whose heading has the zone. */
+export function Time({ ms, clockOnly, zoneless }: { ms: number; clockOnly?: boolean; zoneless?: boolean }) {
+  const time = clockOnly ? formatClock(ms) : formatLocalTime(ms);
+  return <Stamp ms={ms}>{zoneless ? time : `${time} ${formatZone(ms)}`}</Stamp>;
 }
 
 export function Duration({ ms }: { ms: number }) {

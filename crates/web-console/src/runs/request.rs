@@ -251,7 +251,7 @@ impl CommandArgs {
 
     fn services(&mut self, names: &[String]) -> Result<Vec<String>, Failure> {
         if names.is_empty() {
-            return Err(Failure::input(Note::new("switch-no-names")));
+            return Err(Failure::input(Note::new("service-switch-no-names")));
         }
         names.iter().try_for_each(|name| self.positional(name).map(drop))?;
         Ok(names.to_vec())

@@ -10,7 +10,7 @@ export default {
     none: 'No backups yet',
     noneReported: 'No host has reported a backup',
     incomplete:
-      'This list shows only the backups that the hosts have reported. For all backups, run `quorate db backup --list`.',
+      'This list shows only the backups that the hosts have reported. For all backups, run `quorate backup list db`.',
     latest: 'Latest: {{kind}}',
     recoverable: 'Point-in-time recovery up to',
     id: 'Backup',

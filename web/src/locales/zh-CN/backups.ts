@@ -11,7 +11,7 @@ export default {
     notConfiguredText: '复制无法防止数据被误删或损坏。请在集群文件中添加 `backup` 配置并应用。',
     none: '还没有备份',
     noneReported: '没有主机上报备份',
-    incomplete: '此列表仅包含各主机上报的备份。如需完整列表，请运行 `quorate db backup --list`。',
+    incomplete: '此列表仅包含各主机上报的备份。如需完整列表，请运行 `quorate backup list db`。',
     latest: '最近备份：{{kind}}',
     recoverable: '时间点恢复最晚可至',
     id: '备份',

@@ -7,16 +7,19 @@ import type { ComponentStatus } from '../../api/types';
 import { EmptyState, PageHeader, Panel, StateBadge } from '../../components';
 import { hostPath } from '../../links';
 import { useLive } from '../../live/useLive';
+import { useSession } from '../../session/useSession';
 import { RecentEvents } from '../incidents/Timeline';
 import layout from '../common/layout.module.css';
 import { LogsButton } from '../common/LogsButton';
 import { MembersTable } from '../common/MembersTable';
 import { ProbesPanel } from '../common/ProbesPanel';
 import { WithCluster } from '../common/StageState';
+import { ServiceButtons } from '../operate/ServiceButtons';
 
 function Component({ id, component }: { id: string; component?: ComponentStatus }) {
   const { t } = useTranslation(['views', 'shell']);
   const { stale } = useLive();
+  const { isOperator } = useSession();
   const parent = { to: '/components', title: t('shell:nav.components') };
   if (!component) {
     return (
@@ -38,7 +41,12 @@ function Component({ id, component }: { id: string; component?: ComponentStatus 
         parent={parent}
         badge={<StateBadge state={state} stale={stale} />}
         description={!stale && t('components.healthy', { healthy, total })}
-        actions={<LogsButton subject={subject} />}
+        actions={
+          <>
+            {isOperator && <ServiceButtons component={id} />}
+            <LogsButton subject={subject} />
+          </>
+        }
       />
       <Stack>
         <Panel title={t('components.members')} flush>

@@ -16,6 +16,7 @@ const GROUPS = [
   ['cluster', ['apply', 'drill', 'handover']],
   ['hosts', ['enterMaintenance', 'exitMaintenance', 'addHost', 'replaceHost']],
   ['data', ['switchover', 'backup', 'restore']],
+  ['services', ['stopServices', 'startServices', 'restartService']],
 ] as const;
 
 function OperationCard({ type, reason }: { type: OperationType; reason: string | undefined }) {

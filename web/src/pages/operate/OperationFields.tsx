@@ -6,7 +6,7 @@ import { useTranslation } from 'react-i18next';
 import type { Operation } from '../../api/types';
 import { useLive } from '../../live/useLive';
 import { RolePicker } from '../design/RolePicker';
-import type { OperationOf } from './catalogue';
+import { isHostName, type OperationOf } from './catalogue';
 import { CheckList } from './CheckList';
 import { useChoices, useHostChoices } from './queries';
 import { RestoreFields } from './RestoreFields';
@@ -62,6 +62,7 @@ function NewHostFields({ operation, onChange }: Props<OperationOf<'addHost' | 'r
           autoCapitalize="off"
           spellCheck={false}
           value={operation[key]}
+          error={key === 'name' && operation.name !== '' && !isHostName(operation.name) && t('form.nameRule')}
           onChange={(event) => onChange({ ...operation, [key]: event.currentTarget.value.trim() })}
         />
       ))}
@@ -108,6 +109,32 @@ function ReplaceHostFields({ operation, onChange }: Props<OperationOf<'replaceHo
   );
 }
 
+const useServiceNames = () => useChoices().data?.services.map(({ name }) => name) ?? [];
+
+function ServicesFields({ operation, onChange }: Props<OperationOf<'stopServices' | 'startServices'>>) {
+  const { t } = useTranslation('operate');
+  return (
+    <CheckList
+      label={t('groups.services')}
+      options={useServiceNames()}
+      value={operation.services}
+      onChange={(services) => onChange({ ...operation, services })}
+    />
+  );
+}
+
+function RestartFields({ operation, onChange }: Props<OperationOf<'restartService'>>) {
+  const { t } = useTranslation('operate');
+  return (
+    <NativeSelect
+      label={t('form.service')}
+      data={[{ value: '', label: t('form.choose') }, ...useServiceNames()]}
+      value={operation.service}
+      onChange={(event) => onChange({ ...operation, service: event.currentTarget.value })}
+    />
+  );
+}
+
 function DrillFields({ operation, onChange }: Props<OperationOf<'drill'>>) {
   const { t } = useTranslation('operate');
   return (
@@ -141,6 +168,11 @@ export function OperationFields({ operation, onChange }: Props) {
       return <ReplaceHostFields operation={operation} onChange={onChange} />;
     case 'restore':
       return <RestoreFields operation={operation} onChange={onChange} />;
+    case 'stopServices':
+    case 'startServices':
+      return <ServicesFields operation={operation} onChange={onChange} />;
+    case 'restartService':
+      return <RestartFields operation={operation} onChange={onChange} />;
     case 'drill':
       return <DrillFields operation={operation} onChange={onChange} />;
     default:

@@ -26,7 +26,7 @@ export function OperationForm({ initial, onClose }: { initial: InitialOperation;
     placeholderData: keepPreviousData,
   });
   const isReady = isComplete(operation);
-  const isDangerous = operation.type === 'restore' && operation.replace;
+  const isDangerous = operation.type === 'stopServices' || (operation.type === 'restore' && operation.replace);
 
   function submit(event: FormEvent) {
     event.preventDefault();

@@ -1,91 +1,95 @@
-import { NativeSelect, Radio, Stack, TagsInput, TextInput } from '@mantine/core';
+import { Group, Radio, Stack, TagsInput, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 
 import { api, unwrap } from '../../api/client';
-import { formatTime } from '../../format';
-import type { OperationOf } from './catalogue';
+import { useLive } from '../../live/useLive';
+import { affectedSchemas, MODES, scopeOf, SCOPES, selectionOf, toDraft, toOperation } from './restoreDraft';
+import type { Restore, RestoreDraft } from './restoreDraft';
+import { RestoreServices } from './RestoreServices';
+import { RestoreTarget } from './RestoreTarget';
+import { useServices } from './services';
 
-type Restore = OperationOf<'restore'>;
-const MODES = ['test', 'copy', 'empty', 'replace'] as const;
-type Mode = (typeof MODES)[number];
-
-function modeOf({ replace, newName, schemas }: Restore): Mode {
-  if (replace) return 'replace';
-  if (newName) return 'copy';
-  return schemas.length > 0 ? 'empty' : 'test';
-}
-
-/** Without a schema the request would be a test restore. An empty new name keeps it incomplete until one is chosen. */
-function withSchemas(operation: Restore, mode: Mode, schemas: string[]): Restore {
-  if (mode !== 'empty') return { ...operation, schemas };
-  return { ...operation, schemas, newName: schemas.length === 0 ? '' : null };
+function Selection({ draft, onChange }: { draft: RestoreDraft; onChange: (draft: RestoreDraft) => void }) {
+  const { t } = useTranslation('operate');
+  const [scope, selection, isCopy] = [scopeOf(draft), selectionOf(draft), draft.mode === 'copy'];
+  const isSingle = isCopy && scope === 'schemas';
+  return (
+    <>
+      {draft.mode !== 'empty' && (
+        <Radio.Group
+          label={t('form.scope')}
+          value={scope}
+          onChange={(next) => onChange({ ...draft, scope: next as typeof scope })}
+        >
+          <Group mt={6}>
+            {SCOPES.map((each) => (
+              <Radio key={each} value={each} label={t(`form.scopes.${each}`)} />
+            ))}
+          </Group>
+        </Radio.Group>
+      )}
+      <TagsInput
+        key={scope}
+        label={t(isSingle ? 'form.schema' : `form.${scope}`)}
+        description={scope === 'tables' && t(isCopy ? 'form.tablesCopyAbout' : 'form.tablesAbout')}
+        maxTags={isSingle ? 1 : undefined}
+        comboboxProps={{ withinPortal: false }}
+        value={selection}
+        onChange={(chosen) => onChange({ ...draft, [scope]: chosen })}
+      />
+      {isCopy && (isSingle || selection.length === 1) && (
+        <TextInput
+          label={t(isSingle ? 'form.newName' : 'form.newTableName')}
+          value={draft.newName}
+          onChange={(event) => onChange({ ...draft, newName: event.currentTarget.value.trim() })}
+        />
+      )}
+    </>
+  );
 }
 
 export function RestoreFields({ operation, onChange }: { operation: Restore; onChange: (operation: Restore) => void }) {
   const { t } = useTranslation('operate');
-  const [mode, setMode] = useState(() => modeOf(operation));
+  const { readClock } = useLive();
+  const [draft, setDraft] = useState(() => toDraft(operation));
+  const services = useServices();
   const { data } = useQuery({
     queryKey: ['operations', 'backups'],
     queryFn: ({ signal }) => unwrap(api.GET('/api/backups', { signal })),
   });
   const backups = data?.backups.filter((backup) => backup.kind.id === 'database') ?? [];
-  const labels = new Map<string, string>([
-    [operation.backup, operation.backup],
-    ['latest', t('form.latest')],
-    ...backups.map(({ id, takenMs }) => [id, `${formatTime(takenMs)} · ${id}`] as const),
-  ]);
-  const schemas = (backups.find(({ id }) => id === operation.backup) ?? backups[0])?.schemas ?? [];
-  const archived =
-    data?.recoverableUntilMs && new Date(data.recoverableUntilMs).toJSON().slice(0, 19).replace('T', ' ');
+  const affected = (by: RestoreDraft) =>
+    services.filter(({ schemas }) => schemas.some((schema) => affectedSchemas(by).includes(schema)));
 
-  function choose(next: Mode) {
-    setMode(next);
-    // Only a sole schema is preselected, so that a replacement never covers more than the user has named.
-    const chosen = operation.schemas.length === 0 && schemas.length === 1 ? schemas : operation.schemas;
-    const changed = { ...operation, newName: next === 'copy' ? '' : null, replace: next === 'replace' };
-    onChange(withSchemas(changed, next, next === 'test' ? [] : chosen.slice(0, next === 'copy' ? 1 : undefined)));
+  function change(next: RestoreDraft) {
+    // A listed service keeps the operator's choice. One that is already stopped must not be started unasked.
+    const listed = affected(draft);
+    const stopServices = affected(next)
+      .filter((it) => (listed.includes(it) ? operation.stopServices?.includes(it.name) : !it.hasStoppedInstance))
+      .map(({ name }) => name);
+    setDraft(next);
+    onChange({ ...toOperation(next, readClock()), stopServices, startServices: operation.startServices });
   }
 
   return (
     <>
-      <NativeSelect
-        label={t('form.backup')}
-        data={[...labels].map(([value, label]) => ({ value, label }))}
-        value={operation.backup}
-        onChange={(event) => onChange({ ...operation, backup: event.currentTarget.value })}
-      />
-      <TextInput
-        label={t('form.until')}
-        description={`${t('form.untilAbout')} ${archived ? t('form.recoverable', { time: archived }) : ''}`}
-        placeholder="YYYY-MM-DD HH:MM:SS"
-        value={operation.until ?? ''}
-        onChange={(event) => onChange({ ...operation, until: event.currentTarget.value || null })}
-      />
-      <Radio.Group label={t('form.mode')} value={mode} onChange={(next) => choose(next as Mode)}>
+      <RestoreTarget draft={draft} backups={backups} onChange={change} />
+      <Radio.Group
+        label={t('form.mode')}
+        value={draft.mode}
+        onChange={(mode) => change({ ...draft, mode: mode as typeof draft.mode })}
+      >
         <Stack gap="xs" mt={6}>
           {MODES.map((each) => (
             <Radio key={each} value={each} label={t(`form.modes.${each}`)} description={t(`form.modes.${each}About`)} />
           ))}
         </Stack>
       </Radio.Group>
-      {mode !== 'test' && (
-        <TagsInput
-          label={t(mode === 'copy' ? 'form.schema' : 'form.schemas')}
-          data={schemas}
-          maxTags={mode === 'copy' ? 1 : undefined}
-          comboboxProps={{ withinPortal: false }}
-          value={operation.schemas}
-          onChange={(chosen) => onChange(withSchemas(operation, mode, chosen))}
-        />
-      )}
-      {mode === 'copy' && (
-        <TextInput
-          label={t('form.newName')}
-          value={operation.newName ?? ''}
-          onChange={(event) => onChange({ ...operation, newName: event.currentTarget.value.trim() })}
-        />
+      {draft.mode !== 'test' && <Selection draft={draft} onChange={change} />}
+      {affectedSchemas(draft).length > 0 && (
+        <RestoreServices services={affected(draft)} operation={operation} onChange={onChange} />
       )}
     </>
   );

@@ -1,7 +1,7 @@
 // The operations, their defaults, and when they apply.
 
 import { ArchiveRestore, ArrowLeftRight, CirclePlus, DatabaseBackup, FlaskConical, KeyRound } from 'lucide-react';
-import { PackageCheck, Play, Replace, Rocket, Wrench, type LucideIcon } from 'lucide-react';
+import { PackageCheck, Play, Replace, Rocket, RotateCw, Search, Square, Wrench, type LucideIcon } from 'lucide-react';
 
 import type { Operation, OperationChoices } from '../../api/types';
 import type { LiveStatus } from '../../live/useLive';
@@ -21,6 +21,10 @@ export const ICONS: Record<OperationType, LucideIcon> = {
   replaceHost: Replace,
   backup: DatabaseBackup,
   restore: ArchiveRestore,
+  search: Search,
+  stopServices: Square,
+  startServices: Play,
+  restartService: RotateCw,
   drill: FlaskConical,
 };
 
@@ -34,13 +38,20 @@ const DEFAULTS: { [T in OperationType]: Omit<OperationOf<T>, 'type'> } = {
   addHost: { name: '', address: '', roles: [] },
   replaceHost: { old: '', name: '', address: '', lost: false },
   backup: {},
-  restore: { backup: 'latest', until: null, schemas: [], newName: null, replace: false },
+  restore: { backup: 'latest', until: null, schemas: [], newName: null, replace: false, startServices: true },
+  search: { schema: null, table: null },
+  stopServices: { services: [] },
+  startServices: { services: [] },
+  restartService: { service: '' },
   drill: { faults: [], expectLoss: false },
 };
 
 export function withDefaults(initial: InitialOperation): Operation {
   return { ...DEFAULTS[initial.type], ...initial } as Operation;
 }
+
+/** A DNS label, as in the cluster file. */
+export const isHostName = (name: string) => /^(?!-)[a-z\d-]{1,63}(?<!-)$/.test(name);
 
 /** Whether the required fields are filled in. The server checks their values. */
 export function isComplete(operation: Operation): boolean {
@@ -49,11 +60,16 @@ export function isComplete(operation: Operation): boolean {
     case 'exitMaintenance':
       return operation.hosts.length > 0;
     case 'addHost':
-      return Boolean(operation.name && operation.address) && operation.roles.length > 0;
+      return isHostName(operation.name) && Boolean(operation.address) && operation.roles.length > 0;
     case 'replaceHost':
-      return Boolean(operation.old && operation.name && operation.address);
+      return isHostName(operation.name) && Boolean(operation.old && operation.address);
     case 'restore':
-      return operation.newName !== '' && (operation.schemas.length > 0 || !(operation.replace || operation.newName));
+      return operation.until !== '' && operation.newName !== '';
+    case 'stopServices':
+    case 'startServices':
+      return operation.services.length > 0;
+    case 'restartService':
+      return operation.service !== '';
     default:
       return true;
   }
@@ -65,6 +81,8 @@ export function whyUnavailable(type: OperationType, choices: OperationChoices, {
   if (type === 'handover' && !choices.hasPlatform) return 'noPlatform';
   if (type === 'switchover' && choices.switchoverTargets.length === 0) return 'noSwitchover';
   if ((type === 'backup' || type === 'restore') && !choices.hasBackups) return 'noBackups';
+  const needsService = type === 'stopServices' || type === 'startServices' || type === 'restartService';
+  if (needsService && choices.services.length === 0) return 'noServices';
   if (stage === 'notDeployed') return 'notDeployed';
   if (!cluster || stale) return undefined;
   if (type === 'exitMaintenance' && !cluster.hosts.some((host) => host.maintenance)) return 'noMaintenance';

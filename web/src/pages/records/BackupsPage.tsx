@@ -145,9 +145,14 @@ export function BackupsPage() {
   const query = useBackups();
   const title = t('shell:nav.backups');
   const create = query.data?.configured && (
-    <OperationButton initial={{ type: 'backup' }} size="xs">
-      {t('backups.create')}
-    </OperationButton>
+    <>
+      <OperationButton initial={{ type: 'restore' }} variant="default" size="xs">
+        {t('backups.restore')}
+      </OperationButton>
+      <OperationButton initial={{ type: 'backup' }} size="xs">
+        {t('backups.create')}
+      </OperationButton>
+    </>
   );
   return (
     <WithCluster title={title}>
