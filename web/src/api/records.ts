@@ -3,7 +3,8 @@
 import { useQuery, type QueryKey } from '@tanstack/react-query';
 
 import { useLive } from '../live/useLive';
-import { api, unwrap } from './client';
+import type { LogSelection } from '../pages/records/logQuery';
+import { api, authorizedFetch, unwrap } from './client';
 
 /** Pauses while the server is unreachable, because hanging requests would use up the browser's connections. */
 function useRecords<T>(queryKey: QueryKey, load: (signal: AbortSignal) => Promise<T>, refetchInterval: number | false) {
@@ -47,11 +48,25 @@ export function useHistory({ rangeMs, ...filter }: Subject & { rangeMs?: number;
   return useRecords(['history', filter, rangeMs], load, 10_000);
 }
 
-export function useLogs({ rangeMs, ...filter }: Subject & { rangeMs: number; lines: number }, follow: boolean) {
-  const { readClock } = useLive();
+export function useResources(host: string) {
   const load = (signal: AbortSignal) =>
-    unwrap(api.GET('/api/logs', { params: { query: { ...filter, sinceMs: readClock() - rangeMs } }, signal }));
-  return useRecords(['logs', filter, rangeMs], load, follow && 3000);
+    unwrap(api.GET('/api/hosts/{host}/resources', { params: { path: { host } }, signal }));
+  return useRecords(['resources', host], async (signal) => (await load(signal)) ?? null, 3000);
+}
+
+export function useLogs(selection: LogSelection & { rangeMs: number }, follow: boolean) {
+  const { readClock } = useLive();
+  const load = (signal: AbortSignal) => {
+    const { hosts, rangeMs, ...filter } = selection;
+    const sinceMs = filter.sinceMs ?? (filter.untilMs ?? readClock()) - rangeMs;
+    return unwrap(api.GET('/api/logs', { params: { query: { ...filter, host: hosts.join(), sinceMs } }, signal }));
+  };
+  return useRecords(['logs', selection], load, follow && 3000);
+}
+
+/** It bypasses the client's timeout, because collecting a bundle can take minutes. */
+export function fetchSupportBundle(query: { sinceMs: number; untilMs?: number }) {
+  return unwrap(api.GET('/api/support-bundle', { params: { query }, fetch: (request) => authorizedFetch(request) }));
 }
 
 /** The planned topology needs only a cluster file. */

@@ -24,12 +24,15 @@ interface QuerySelectProps {
   label: string;
   value: string;
   options: { value: string; label: string }[];
+  /** The parameters that a choice removes. */
+  clears?: string[];
 }
 
-export function QuerySelect({ name, label, value, options }: QuerySelectProps) {
+export function QuerySelect({ name, label, value, options, clears = [] }: QuerySelectProps) {
   const setQuery = useSetQuery();
   // A link may select something that is no longer offered, such as a removed host.
   const data = options.some((option) => option.value === value) ? options : [...options, { value, label: value }];
+  const cleared = Object.fromEntries(clears.map((other) => [other, undefined]));
   return (
     <NativeSelect
       label={label}
@@ -37,9 +40,26 @@ export function QuerySelect({ name, label, value, options }: QuerySelectProps) {
       miw={130}
       data={data}
       value={value}
-      onChange={(event) => setQuery({ [name]: event.currentTarget.value })}
+      onChange={(event) => setQuery({ ...cleared, [name]: event.currentTarget.value })}
     />
   );
+}
+
+export function useRangeOptions(rangesInMinutes: number[]) {
+  const { t } = useTranslation('views');
+  return rangesInMinutes.map((minutes) => ({
+    value: String(minutes),
+    label: t('filter.last', { duration: formatDuration(minutes * 60_000) }),
+  }));
+}
+
+export function ComponentSelect({ value = '', components }: { value?: string; components: Named[] }) {
+  const { t } = useTranslation('views');
+  const options = [
+    { value: '', label: t('filter.allComponents') },
+    ...components.map(({ id, title }) => ({ value: id, label: title })),
+  ];
+  return <QuerySelect name="component" label={t('filter.component')} value={value} options={options} />;
 }
 
 interface FiltersProps {
@@ -51,10 +71,7 @@ interface FiltersProps {
 
 export function Filters({ filters, rangesInMinutes, hosts, components }: FiltersProps) {
   const { t } = useTranslation('views');
-  const ranges = rangesInMinutes.map((minutes) => ({
-    value: String(minutes),
-    label: t('filter.last', { duration: formatDuration(minutes * 60_000) }),
-  }));
+  const ranges = useRangeOptions(rangesInMinutes);
   return (
     <>
       <QuerySelect name="minutes" label={t('filter.range')} value={String(filters.rangeMs / 60_000)} options={ranges} />
@@ -67,15 +84,7 @@ export function Filters({ filters, rangesInMinutes, hosts, components }: Filters
           ...hosts.map(({ name }) => ({ value: name, label: name })),
         ]}
       />
-      <QuerySelect
-        name="component"
-        label={t('filter.component')}
-        value={filters.component ?? ''}
-        options={[
-          { value: '', label: t('filter.allComponents') },
-          ...components.map(({ id, title }) => ({ value: id, label: title })),
-        ]}
-      />
+      <ComponentSelect value={filters.component} components={components} />
     </>
   );
 }

@@ -18,6 +18,7 @@ import { MembersTable } from '../common/MembersTable';
 import { ProbesPanel } from '../common/ProbesPanel';
 import { Since } from '../common/Since';
 import { WithCluster } from '../common/StageState';
+import { Resources } from './Resources';
 
 const BUTTON = { variant: 'default', size: 'xs' } as const;
 
@@ -111,6 +112,7 @@ function Host({ cluster, name }: { cluster: ClusterStatus; name: string }) {
             ]}
           />
         </Panel>
+        {host.reachable && <Resources host={name} />}
         <div className={layout.columns}>
           <Panel title={t('shell:nav.components')} flush>
             <MembersTable label={t('shell:nav.components')} column={t('column.component')} rows={members} />

@@ -5,6 +5,7 @@ import type { IncidentView } from '../../api/types';
 import { Duration, Elapsed, RichText, Time, ToneBadge } from '../../components';
 import { withQuery } from '../../links';
 import { useClock } from '../../live/useLive';
+import { Evidence } from './Evidence';
 import classes from './incidents.module.css';
 
 /** Each bar shows when a capability was down, relative to the whole incident. */
@@ -38,7 +39,7 @@ export function IncidentList({ incidents, selected }: { incidents: IncidentView[
   return (
     <ul className={classes.incidents}>
       {incidents.map((incident) => {
-        const { id, startedMs, endedMs, cause, during, planned } = incident;
+        const { id, startedMs, endedMs, cause, during, planned, partial } = incident;
         const state = endedMs == null ? 'ongoing' : 'resolved';
         return (
           <li key={id} data-incident={id} data-state={state} aria-current={id === selected || undefined}>
@@ -62,6 +63,8 @@ export function IncidentList({ incidents, selected }: { incidents: IncidentView[
               </div>
             )}
             <Outages incident={incident} />
+            {partial && <div className="muted">{t('incidents.partial')}</div>}
+            <Evidence incident={incident} />
           </li>
         );
       })}

@@ -6,7 +6,7 @@ import { Link } from 'react-router';
 import { useHistory, type Subject } from '../../api/records';
 import type { HistoryEntry } from '../../api/types';
 import { EmptyState, Panel, RichText, Time, ToneIcon } from '../../components';
-import { formatDate } from '../../format';
+import { formatDate, formatZone } from '../../format';
 import { hostPath, withQuery } from '../../links';
 import { Loaded } from '../common/Loaded';
 import classes from './incidents.module.css';
@@ -19,7 +19,7 @@ export const Timeline = memo(function Timeline({ entries }: { entries: HistoryEn
   if (entries.length === 0) return <EmptyState icon={History} title={t('incidents.noEvents')} />;
   const days = new Map<string, HistoryEntry[]>();
   for (const entry of entries.toSorted((a, b) => b.atMs - a.atMs)) {
-    const day = formatDate(entry.atMs);
+    const day = `${formatDate(entry.atMs)} (${formatZone(entry.atMs)})`;
     if (!days.get(day)?.push(entry)) days.set(day, [entry]);
   }
   return [...days].map(([day, events]) => (
@@ -28,7 +28,7 @@ export const Timeline = memo(function Timeline({ entries }: { entries: HistoryEn
       <ol className={classes.events}>
         {events.map(({ atMs, kind, tone, host, text }, index) => (
           <li key={index} data-kind={kind}>
-            <Time ms={atMs} clockOnly />
+            <Time ms={atMs} clockOnly zoneless />
             <span className={classes.marker}>
               <ToneIcon tone={tone} size={15} labelled />
             </span>

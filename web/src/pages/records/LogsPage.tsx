@@ -1,34 +1,27 @@
-import { Button, Checkbox, Group, Stack, TextInput } from '@mantine/core';
+import { Button, Checkbox, Stack } from '@mantine/core';
 import { ScrollText } from 'lucide-react';
-import { memo, useDeferredValue, useLayoutEffect, useRef, useState } from 'react';
+import { memo, useLayoutEffect, useRef, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { useSearchParams } from 'react-router';
 
 import { useLogs } from '../../api/records';
 import type { ClusterStatus, LogLineView } from '../../api/types';
-import { CopyButton, EmptyState, PageHeader, Panel } from '../../components';
-import { formatTime } from '../../format';
-import { Filters, QuerySelect, useFilters } from '../common/filters';
+import { Command, CopyButton, EmptyState, Notice, PageHeader, Panel } from '../../components';
+import { formatLocalTime, formatTime, formatZone } from '../../format';
+import { useSetQuery } from '../../links';
+import { useLive } from '../../live/useLive';
+import { useSession } from '../../session/useSession';
+import { useFilters } from '../common/filters';
 import { Loaded, Warnings } from '../common/Loaded';
 import { WithCluster } from '../common/StageState';
+import { LINE_COUNTS, LogFilters, RANGES } from './LogFilters';
+import { logsCommand, parseSelection } from './logQuery';
 import classes from './records.module.css';
-
-const RANGES = [5, 15, 60, 360, 1440, 10_080];
-const LINE_COUNTS = ['200', '500', '2000'];
 
 const plainLine = ({ atMs, host, unit, text }: LogLineView) => `${formatTime(atMs)} ${host} ${unit}: ${text}`;
 
-const Lines = memo(function Lines({
-  lines,
-  search,
-  truncated,
-}: {
-  lines: LogLineView[];
-  search: string;
-  truncated: boolean;
-}) {
+const Lines = memo(function Lines({ lines }: { lines: LogLineView[] }) {
   const { t } = useTranslation(['views', 'shell', 'common']);
-  const shown = lines.filter((line) => plainLine(line).toLowerCase().includes(search.toLowerCase()));
 
   // Like `tail -f`, it stays at the end unless the reader has scrolled up.
   const box = useRef<HTMLDivElement>(null);
@@ -37,7 +30,7 @@ const Lines = memo(function Lines({
     if (box.current && isAtEnd.current) box.current.scrollTop = box.current.scrollHeight;
   });
 
-  if (shown.length === 0) {
+  if (lines.length === 0) {
     return (
       <Panel>
         <EmptyState icon={ScrollText} title={t('logs.none')}>
@@ -48,9 +41,9 @@ const Lines = memo(function Lines({
   }
   return (
     <Panel
-      title={t('logs.count', { count: shown.length })}
-      description={truncated && t('logs.truncated')}
-      actions={<CopyButton value={shown.map(plainLine).join('\n')} label={t('logs.copy')} />}
+      title={t('logs.count', { count: lines.length })}
+      description={[...new Set(lines.map(({ atMs }) => formatZone(atMs)))].join(' / ')}
+      actions={<CopyButton value={lines.map(plainLine).join('\n')} label={t('logs.copy')} />}
       flush
     >
       <div
@@ -64,13 +57,13 @@ const Lines = memo(function Lines({
           isAtEnd.current = scrollHeight - scrollTop - clientHeight < 24;
         }}
       >
-        {shown.map(({ atMs, host, unit, tone, text }, index) => {
+        {lines.map(({ atMs, host, unit, tone, text }, index) => {
           const isProblem = tone === 'warning' || tone === 'bad';
           return (
             <div key={index} data-tone={isProblem ? tone : undefined}>
               {isProblem && <span className="tone-mark" role="img" aria-label={t(`common:tone.${tone}`)} />}
-              <span className="muted">{formatTime(atMs)}</span> <b>{host}</b> <span className="muted">{unit}:</span>{' '}
-              {text}
+              <span className="muted">{formatLocalTime(atMs)}</span> <b>{host}</b>{' '}
+              <span className="muted">{unit}:</span> {text}
             </div>
           );
         })}
@@ -79,15 +72,38 @@ const Lines = memo(function Lines({
   );
 });
 
+function useSelection() {
+  const [query] = useSearchParams();
+  const { rangeMs } = useFilters(RANGES, 60);
+  const lines = Number(LINE_COUNTS.find((count) => count === query.get('lines')) ?? LINE_COUNTS[0]);
+  return { ...parseSelection(query), rangeMs, lines };
+}
+
+/** Reports that the result covers only the time after `ms`, and offers the rest of the period. */
+function EarlierLines({ ms, isTimeout }: { ms: number; isTimeout: boolean }) {
+  const { t } = useTranslation('views');
+  const { sinceMs, untilMs, rangeMs } = useSelection();
+  const { readClock } = useLive();
+  const setQuery = useSetQuery();
+  const showEarlier = () =>
+    setQuery({ since: String(Math.max(0, sinceMs ?? (untilMs ?? readClock()) - rangeMs)), until: String(ms) });
+  const button = (
+    <Button variant="default" size="xs" onClick={showEarlier}>
+      {t('logs.earlier')}
+    </Button>
+  );
+  return (
+    <Notice tone={isTimeout ? 'warning' : 'info'} actions={button}>
+      {t(isTimeout ? 'logs.incomplete' : 'logs.truncated', { time: formatTime(ms) })}
+    </Notice>
+  );
+}
+
 function Logs({ cluster }: { cluster: ClusterStatus }) {
   const { t } = useTranslation(['views', 'shell', 'common']);
-  const filters = useFilters(RANGES, 60);
-  const requested = useSearchParams()[0].get('lines');
-  const lines = LINE_COUNTS.find((count) => count === requested) ?? '200';
-  const [search, setSearch] = useState('');
+  const selection = useSelection();
   const [follow, setFollow] = useState(false);
-  const deferredSearch = useDeferredValue(search);
-  const query = useLogs({ ...filters, lines: Number(lines) }, follow);
+  const query = useLogs(selection, follow);
   const actions = (
     <>
       <Checkbox
@@ -105,41 +121,42 @@ function Logs({ cluster }: { cluster: ClusterStatus }) {
   return (
     <>
       <PageHeader title={t('shell:nav.logs')} description={t('logs.description')} actions={actions} />
-      <Group gap="sm" mb="md">
-        <Filters
-          filters={filters}
-          rangesInMinutes={RANGES}
-          hosts={cluster.hosts}
-          components={query.data?.components ?? cluster.components}
-        />
-        <QuerySelect
-          name="lines"
-          label={t('logs.lines')}
-          value={lines}
-          options={LINE_COUNTS.map((value) => ({ value, label: value }))}
-        />
-        <TextInput
-          type="search"
-          size="xs"
-          flex="1 1 12rem"
-          label={t('logs.search')}
-          value={search}
-          onChange={(event) => setSearch(event.currentTarget.value)}
-        />
-      </Group>
+      <LogFilters
+        selection={selection}
+        hosts={cluster.hosts}
+        components={query.data?.components ?? cluster.components}
+      />
       <Loaded query={query}>
-        {(view) => (
-          <Stack>
-            <Warnings messages={view.warnings} />
-            <Lines lines={view.lines} search={deferredSearch} truncated={view.truncated} />
-          </Stack>
-        )}
+        {({ warnings, lines, truncated, searchedSinceMs }) => {
+          const coveredMs = searchedSinceMs ?? (truncated ? lines[0]?.atMs : undefined);
+          return (
+            <Stack>
+              <Warnings messages={warnings} />
+              {coveredMs !== undefined && <EarlierLines ms={coveredMs} isTimeout={searchedSinceMs != null} />}
+              {selection.priority && <span className="muted">{t('logs.priorityHint')}</span>}
+              <Lines lines={lines} />
+            </Stack>
+          );
+        }}
       </Loaded>
+    </>
+  );
+}
+
+/** Logs may contain secrets, so the hosted console does not serve them. */
+function LogsCommand() {
+  const { t } = useTranslation(['views', 'shell']);
+  const selection = useSelection();
+  return (
+    <>
+      <PageHeader title={t('shell:nav.logs')} description={t('logs.hosted')} />
+      <Command command={logsCommand(selection)} />
     </>
   );
 }
 
 export function LogsPage() {
   const { t } = useTranslation('shell');
+  if (!useSession().isOperator) return <LogsCommand />;
   return <WithCluster title={t('nav.logs')}>{(cluster) => <Logs cluster={cluster} />}</WithCluster>;
 }
