@@ -8,7 +8,7 @@ use std::time::Duration;
 use model::{Cluster, HostName, Service};
 use planner::Plan;
 use planner::health::ClusterReports;
-use planner::instances::Instance;
+use planner::instances::{Instance, InstanceHealth};
 use planner::restart::{self, Restart};
 use runner::actions::service::{LockedRun, observe};
 use runner::{FACTS_TIMEOUT, Fleet, StepOutcome};
@@ -55,6 +55,16 @@ pub struct Restarted {
     pub skipped: Vec<HostName>,
     /// All instances of the service after the restart.
     pub instances: Vec<Instance>,
+}
+
+impl Restarted {
+    pub fn is_complete(&self) -> bool {
+        self.skipped.is_empty() && are_healthy(&self.instances)
+    }
+}
+
+pub fn are_healthy(instances: &[Instance]) -> bool {
+    instances.iter().all(|instance| instance.health == InstanceHealth::Healthy)
 }
 
 /// Restarts the service on `hosts`, or everywhere if there are none, one instance at a time. Cancellation takes effect

@@ -8,7 +8,6 @@ use messages::Texts;
 use model::HostName;
 use ops::service::Switched;
 use ops::{ClusterFile, Failure, Session, comma_separated};
-use planner::instances::InstanceHealth;
 use wire::text::printable;
 
 use crate::args::complete;
@@ -127,8 +126,7 @@ async fn restart(args: &RestartArgs, texts: &Texts) -> Result<ExitCode, Failure>
     if !done.skipped.is_empty() {
         line("restart-skipped", &done.skipped);
     }
-    let healthy = done.instances.iter().all(|instance| instance.health == InstanceHealth::Healthy);
-    Ok(ExitCode::from(if healthy && done.skipped.is_empty() { exit::DONE } else { exit::DEGRADED }))
+    Ok(ExitCode::from(if done.is_complete() { exit::DONE } else { exit::DEGRADED }))
 }
 
 async fn stop(args: &SwitchArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -150,8 +148,7 @@ async fn start(args: &SwitchArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         render::instances::show(&done.instances, texts);
     }
     println!("{}", summary("service-start-done", &done, texts));
-    let healthy = done.instances.iter().all(|instance| instance.health == InstanceHealth::Healthy);
-    Ok(ExitCode::from(if healthy { exit::DONE } else { exit::DEGRADED }))
+    Ok(ExitCode::from(if ops::service::are_healthy(&done.instances) { exit::DONE } else { exit::DEGRADED }))
 }
 
 fn summary(id: &str, done: &Switched, texts: &Texts) -> String {

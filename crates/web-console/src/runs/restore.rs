@@ -9,7 +9,7 @@ use wire::backup::{FoundStatement, Period, RestoreResult, SearchResult};
 use wire::history::Outcome;
 use wire::text::printable;
 
-use super::workflow::{Context, is_unanswered};
+use super::workflow::{Context, is_unanswered, start_services};
 use crate::api::{self, Block, SearchView, SearchedPeriod, StatementView};
 use crate::error::messages;
 
@@ -21,7 +21,8 @@ pub struct RestoreRequest {
 }
 
 /// Once the data is loaded, the run neither fails nor counts as cancelled: the operator would repeat the restore.
-pub async fn restore(Context { session, file, run }: &Context, request: RestoreRequest) -> Result<Outcome, Failure> {
+pub async fn restore(context: &Context, request: RestoreRequest) -> Result<Outcome, Failure> {
+    let Context { session, file, run } = context;
     let RestoreRequest { options, services, start_again } = request;
     let restored = ops::backup::restore_stopping(session, file, &options, &services).await?;
     run.write(|transcript| transcript.add_lines(move |texts| restored_lines(&restored, texts)));
@@ -29,8 +30,9 @@ pub async fn restore(Context { session, file, run }: &Context, request: RestoreR
         return Ok(Outcome::Succeeded);
     }
     if start_again {
-        let Err(failure) = Box::pin(ops::service::start(session, file, &services)).await else {
-            return Ok(Outcome::Succeeded);
+        let failure = match start_services(context, &services).await {
+            Ok(outcome) => return Ok(outcome),
+            Err(failure) => failure,
         };
         if !is_unanswered(&failure) {
             let block = |message| Block::Message { tone: api::Tone::Bad, message };

@@ -204,11 +204,22 @@ pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Resu
         Request::Restore(request) => return restore::restore(context, request).await,
         Request::Search(options) => restore::search(context, &options).await?,
         Request::StopServices(names) => drop(ops::service::stop(session, file, &names).await?),
-        Request::StartServices(names) => drop(ops::service::start(session, file, &names).await?),
-        Request::RestartService(name) => drop(ops::service::restart(session, file, &name, &[]).await?),
+        Request::StartServices(names) => return start_services(context, &names).await,
+        Request::RestartService(name) => {
+            return Ok(degraded_unless(ops::service::restart(session, file, &name, &[]).await?.is_complete()));
+        }
         Request::Drill { faults, expect_loss } => return drill(context, faults, expect_loss, texts).await,
     }
     Ok(Outcome::Succeeded)
+}
+
+pub async fn start_services(Context { session, file, .. }: &Context, names: &[String]) -> Result<Outcome, Failure> {
+    let started = Box::pin(ops::service::start(session, file, names)).await?;
+    Ok(degraded_unless(ops::service::are_healthy(&started.instances)))
+}
+
+fn degraded_unless(complete: bool) -> Outcome {
+    if complete { Outcome::Succeeded } else { Outcome::Degraded }
 }
 
 fn describe_console(Context { file, run, .. }: &Context) {

@@ -14,3 +14,11 @@ export function downSince({ hosts, components }: ClusterStatus, host: string, co
   const members = components.find(({ id }) => id === component)?.members;
   return (members?.find((member) => member.host === host) ?? hosts.find(({ name }) => name === host))?.downSinceMs;
 }
+
+/** The lowest tolerance of any working capability, and the capabilities that have it. */
+export function weakest(capabilities: CapabilityStatus[]): { tolerance: number; titles: string[] } | null {
+  const values = capabilities.flatMap(({ tolerance }) => tolerance ?? []);
+  if (values.length === 0) return null;
+  const tolerance = Math.min(...values);
+  return { tolerance, titles: capabilities.filter((item) => item.tolerance === tolerance).map(({ title }) => title) };
+}
