@@ -68,6 +68,13 @@ pub fn kubernetes_not_backed_up(cluster: &Cluster) -> Option<Note> {
     is_missing.then(|| Note::new("preflight-kubernetes-unsaved").with("why", why))
 }
 
+/// The warning if the cluster runs a database and does not back it up. It is not a preflight finding, because every
+/// plan would repeat it.
+pub fn database_not_backed_up(cluster: &Cluster) -> Option<Note> {
+    let is_missing = !cluster.database_members().is_empty() && settings(cluster).is_none();
+    is_missing.then(|| Note::new("backup-not-configured"))
+}
+
 pub fn no_backup_hosts_error(cluster: &Cluster) -> Note {
     kubernetes_not_backed_up(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
 }
