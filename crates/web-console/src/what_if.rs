@@ -7,10 +7,10 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use messages::Texts;
-use model::{Cluster, Endpoint, EndpointKind, Host, HostName};
+use model::{Capability, Cluster, Endpoint, EndpointKind, Host, HostName};
 use ops::Failure;
 use report::phrases;
-use survival::survey::{CapabilitySurvey, SinglePointOfFailure, SurveyOptions, survey};
+use survival::survey::{CapabilitySurvey, SinglePointOfFailure, SurveyOptions, survey, survey_scope};
 use survival::{Loss, LossSet};
 use tokio::sync::Semaphore;
 use utoipa_axum::router::OpenApiRouter;
@@ -90,14 +90,37 @@ async fn planned_topology(State(calculator): State<Arc<Calculator>>, Language(te
     calculate(move || Ok(topology(&*calculator.cluster(None)?, &texts))).await
 }
 
+/// A service, or the remainder of its capability.
+struct Part {
+    name: Named,
+    survey: CapabilitySurvey,
+    single_points: Vec<SinglePointOfFailure>,
+}
+
+/// Splits the capabilities that have services, as `status` does: one service can fail while the others work.
+fn service_parts(cluster: &Cluster, options: &SurveyOptions, texts: &Texts) -> Result<Vec<Part>, Failure> {
+    let split: BTreeSet<_> = components::named_services(cluster).map(|service| service.capability).collect();
+    let part = |scope: &components::Scope| {
+        let capability = scope.subject.capability.id();
+        let id =
+            scope.subject.service.as_ref().map_or_else(|| capability.to_owned(), |name| format!("{capability}/{name}"));
+        let (survey, single_points) =
+            survey_scope(cluster, scope, options).map_err(|error| Failure::failed(error.to_string()))?;
+        Ok(Part { name: Named { title: texts.subject(&id), id }, survey, single_points })
+    };
+    components::scopes(cluster).iter().filter(|scope| split.contains(&scope.subject.capability)).map(part).collect()
+}
+
 pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<SurveyView, Failure> {
     texts.set_service_names(cluster);
-    let survey = survey(cluster, &SurveyOptions { failed_hosts: without, ..SurveyOptions::default() });
-    let survey = survey.map_err(|error| Failure::failed(error.to_string()))?;
+    let options = SurveyOptions { failed_hosts: without, ..SurveyOptions::default() };
+    let survey = survey(cluster, &options).map_err(|error| Failure::failed(error.to_string()))?;
+    let parts = service_parts(cluster, &options, texts)?;
+    let parts_of = |capability: Capability| parts.iter().filter(move |part| part.survey.capability == capability);
     let loss_view = |loss: &Loss| LossView { title: phrases::loss(texts, loss), hosts: affected_hosts(cluster, loss) };
-    let outlook = |result: &CapabilitySurvey| CapabilityOutlook {
-        id: result.capability.id().to_owned(),
-        title: phrases::capability(texts, result.capability),
+    let outlook = |Named { id, title }: Named, result: &CapabilitySurvey| CapabilityOutlook {
+        id,
+        title,
         works: result.works,
         tolerance: result.margin,
         tolerance_settled: result.margin_settled,
@@ -105,26 +128,39 @@ pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<
         availability: result.availability.map(|availability| availability.availability),
         downtime_minutes_per_year: result.availability.map(|availability| availability.minutes_per_year),
     };
+    let whole = |result: &CapabilitySurvey| outlook(Named::capability(result.capability.id(), texts), result);
+    let rows = |result: &CapabilitySurvey| {
+        let rows: Vec<_> = parts_of(result.capability).map(|part| outlook(part.name.clone(), &part.survey)).collect();
+        if rows.is_empty() { vec![whole(result)] } else { rows }
+    };
+    let taken_down = |point: &&SinglePointOfFailure| {
+        let affected =
+            parts_of(point.capability).filter(|part| part.single_points.iter().any(|it| it.loss == point.loss));
+        let titles: Vec<_> = affected.map(|part| part.name.title.as_str()).collect();
+        let named = Named::capability(point.capability.id(), texts);
+        if titles.is_empty() { named } else { Named { title: titles.join(" + "), ..named } }
+    };
     let mut by_loss: BTreeMap<&Loss, Vec<&SinglePointOfFailure>> = BTreeMap::new();
     survey.single_points.iter().for_each(|point| by_loss.entry(&point.loss).or_default().push(point));
     let single_point = |(loss, points): (&Loss, Vec<&SinglePointOfFailure>)| {
         let components = points.iter().flat_map(|point| point.components.clone()).collect();
         SinglePointView {
             loss: loss_view(loss),
-            capabilities: points.iter().map(|point| Named::capability(point.capability.id(), texts)).collect(),
+            capabilities: points.iter().map(taken_down).collect(),
             // After a loss, the remedy is to bring the lost hosts back.
             remedies: if survey.without.is_empty() { phrases::remedies(texts, loss, &components) } else { vec![] },
         }
     };
     let single_part = |note: &wire::Note| SinglePointView {
         loss: LossView { title: note.args.get("parts").cloned().unwrap_or_default(), hosts: vec![] },
-        capabilities: vec![Named::capability(model::Capability::Platform.id(), texts)],
+        capabilities: vec![Named::capability(Capability::Platform.id(), texts)],
         remedies: vec![texts.note(note)],
     };
     let single_parts = survey.single_parts.iter().map(single_part);
     Ok(SurveyView {
         without: survey.without.iter().map(ToString::to_string).collect(),
-        capabilities: survey.capabilities.iter().map(outlook).collect(),
+        capabilities: survey.capabilities.iter().map(whole).collect(),
+        subjects: survey.capabilities.iter().flat_map(rows).collect(),
         single_points: by_loss.into_iter().map(single_point).chain(single_parts).collect(),
         split_brains: survey.split_brains.iter().map(|note| Message::from_note(note, texts)).collect(),
         data_loss_risks: survey.data_loss_risks.iter().map(|note| Message::from_note(note, texts)).collect(),

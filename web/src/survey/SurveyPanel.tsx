@@ -105,7 +105,7 @@ function SinglePoint({ point }: { point: SinglePointView }) {
 /** Renders its own `Panel`s: failure tolerance with availability, and single points of failure with remedies. */
 export const SurveyPanel = memo(function SurveyPanel({ survey, baseline }: SurveyPanelProps) {
   const { t } = useTranslation('views');
-  const { capabilities, dataLossRisks, singlePoints, splitBrains } = survey;
+  const { subjects, dataLossRisks, singlePoints, splitBrains } = survey;
   const columns = [t('column.capability'), t('survey.result'), t('survey.tolerance'), t('survey.availability')];
   return (
     <Stack>
@@ -121,17 +121,17 @@ export const SurveyPanel = memo(function SurveyPanel({ survey, baseline }: Surve
       )}
       <Panel title={t('tolerance.title')} description={t('survey.description')} flush>
         <DataTable label={t('tolerance.title')} columns={columns}>
-          {capabilities.map((outlook) => (
+          {subjects.map((outlook) => (
             <OutlookRow
               key={outlook.id}
               outlook={outlook}
-              before={baseline?.capabilities.find(({ id }) => id === outlook.id)}
+              before={baseline?.subjects.find(({ id }) => id === outlook.id)}
             />
           ))}
         </DataTable>
-        <FatalSets capabilities={capabilities} />
+        <FatalSets capabilities={subjects} />
       </Panel>
-      {capabilities.some(({ works }) => works) && (
+      {subjects.some(({ works }) => works) && (
         <Panel title={t('survey.singlePoints')} flush>
           {singlePoints.length === 0 ? (
             <Group gap={8} px="md" py="sm" wrap="nowrap">

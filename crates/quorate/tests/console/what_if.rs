@@ -5,7 +5,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::support::{Console, quorate};
+use crate::support::{Console, EXAMPLE, quorate};
 
 fn list(value: &Value) -> &[Value] {
     value.as_array().unwrap()
@@ -62,4 +62,21 @@ fn the_what_if_api_matches_the_survive_command_for_every_example() {
         }
     }
     assert_eq!(console.call("POST", "/api/what-if", json!({ "without": ["nowhere"] })).refusal(422), "unknown-host");
+}
+
+#[test]
+fn each_service_has_its_own_row() {
+    let services = "  services:
+    - { name: web, role: control, capability: control }
+    - { name: cron, hosts: [node1], capability: control }\n";
+    let (console, text) = (Console::start(), format!("{EXAMPLE}{services}"));
+    let survey = |without: &[&str]| {
+        console.call("POST", "/api/what-if", json!({ "without": without, "text": text })).expect(200)
+    };
+    let shown = survey(&["node1"]);
+    let works = |id: &str| list(&shown["subjects"]).iter().find(|row| row["id"] == id).map(|row| row["works"] == true);
+    assert_eq!(["control/web", "control/cron", "database"].map(works), [Some(true), Some(false), Some(true)]);
+    assert!(list(&shown["subjects"]).iter().all(|row| !row["title"].as_str().unwrap().contains('+')), "{shown}");
+    let taken_down = survey(&[])["singlePoints"][0]["capabilities"].to_string();
+    assert!(taken_down.contains("cron") && !taken_down.contains("web"), "{taken_down}");
 }

@@ -21,6 +21,8 @@ pub struct WhatIf {
 pub struct SurveyView {
     pub without: Vec<String>,
     pub capabilities: Vec<CapabilityOutlook>,
+    /// The rows to show: as `capabilities`, but each service has its own, with the identifier `CAPABILITY/NAME`.
+    pub subjects: Vec<CapabilityOutlook>,
     pub single_points: Vec<SinglePointView>,
     pub split_brains: Vec<Message>,
     pub data_loss_risks: Vec<Message>,

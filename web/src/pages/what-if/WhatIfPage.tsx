@@ -19,12 +19,12 @@ import classes from './what-if.module.css';
 
 const MAX_NAMED_HOSTS = 5;
 
-function Verdict({ survey: { without, capabilities }, isBusy }: { survey: SurveyView; isBusy: boolean }) {
+function Verdict({ survey: { without, subjects }, isBusy }: { survey: SurveyView; isBusy: boolean }) {
   const { t } = useTranslation('views');
   const hosts =
     without.length > MAX_NAMED_HOSTS ? t('whatIf.manyHosts', { count: without.length }) : formatList(without);
-  const down = capabilities.filter(({ works }) => !works).map(({ title }) => title);
-  const fragile = capabilities.filter(({ works, tolerance }) => works && tolerance === 0).map(({ title }) => title);
+  const down = subjects.filter(({ works }) => !works).map(({ title }) => title);
+  const fragile = subjects.filter(({ works, tolerance }) => works && tolerance === 0).map(({ title }) => title);
   const verdict = down.length > 0 ? 'fails' : without.length > 0 ? 'survives' : 'none';
   const tone = ({ fails: 'bad', survives: fragile.length > 0 ? 'warning' : 'good', none: 'info' } as const)[verdict];
   return (
