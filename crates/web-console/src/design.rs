@@ -1,5 +1,7 @@
 //! Reads, checks and saves the cluster file. The browser edits its text, so comments are kept.
 
+mod translation;
+
 use std::path::Path;
 use std::sync::Arc;
 
@@ -23,7 +25,11 @@ use crate::what_if;
 use crate::workspace::Workspace;
 
 pub fn routes() -> OpenApiRouter<Arc<Workspace>> {
-    OpenApiRouter::new().routes(routes!(templates)).routes(routes!(read_file, save_file)).routes(routes!(analyze))
+    OpenApiRouter::new()
+        .routes(routes!(templates))
+        .routes(routes!(schema))
+        .routes(routes!(read_file, save_file))
+        .routes(routes!(analyze))
 }
 
 /// Refuses a path that could not be saved to, before the operator has designed anything.
@@ -54,6 +60,12 @@ fn saved_file(path: &Path, text: Option<&str>) -> SavedFile {
 #[utoipa::path(get, path = "/api/templates", responses((status = OK, body = Templates)))]
 async fn templates(Language(texts): Language) -> ApiResult<Templates> {
     blocking(move || Ok(crate::templates::all(&texts))).await.map(Json)
+}
+
+/// The JSON Schema of the cluster file, as `quorate schema` prints it, with translated descriptions.
+#[utoipa::path(get, path = "/api/schema", responses((status = OK, body = Object)))]
+async fn schema(Language(texts): Language) -> ApiResult<serde_json::Value> {
+    blocking(move || Ok(self::translation::schema(&texts))).await.map(Json)
 }
 
 /// The cluster file as it is saved.
@@ -106,6 +118,7 @@ fn analysis(text: &str, texts: &Texts) -> DraftAnalysis {
     let warnings =
         [report::warnings::file_warnings(&cluster, texts), report::warnings::component_warnings(&cluster, texts)];
     let mut warnings: Vec<_> = warnings.into_iter().flatten().map(Message::plain).collect();
+    warnings.extend(components::database_backup_warning(&cluster).map(|note| Message::from_note(&note, texts)));
     warnings.extend(
         components::service_clash(&cluster).map(|(host, note)| Message::from_note(&note, texts).with_host(&host.name)),
     );

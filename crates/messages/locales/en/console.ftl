@@ -23,6 +23,8 @@ note-console-start-agent = the agent does not respond on { $hosts }. Check it an
         [one] that host
        *[other] each of these hosts
     }
+console-schema-default = Default: { $value }
+console-schema-example = Example: { $value }
 console-template-three-node = Three hosts
 console-template-three-node-about = Each host runs etcd, the database and a gateway. Any one can fail.
 console-template-five-node = Five hosts

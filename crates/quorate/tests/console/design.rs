@@ -71,3 +71,34 @@ fn problem_offsets_are_utf16_code_units() {
     assert_eq!(String::from_utf16(&text.encode_utf16().collect::<Vec<_>>()[from..to]).unwrap(), "10.88.0.312");
     assert_eq!(analysis["survey"], Value::Null);
 }
+
+#[test]
+fn a_database_without_backups_gets_a_warning() {
+    let console = Console::start();
+    let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
+    for (text, expected) in [
+        (EXAMPLE, true),
+        (&EXAMPLE.replace("    schemas:", backup), false),
+        (include_str!("../../../../examples/rainbond-5.17-external.yaml"), false),
+        (include_str!("../../../../examples/kubernetes.yaml"), false),
+    ] {
+        let analysis = console.call("POST", "/api/analysis", json!({ "text": text })).expect(200);
+        assert_eq!(analysis["problems"], json!([]));
+        let mut warnings = analysis["warnings"].as_array().unwrap().iter();
+        assert_eq!(warnings.any(|warning| warning["code"] == "backup-not-configured"), expected, "{text}");
+    }
+}
+
+#[test]
+fn the_schema_is_that_of_the_binary_and_every_key_has_a_chinese_description() {
+    let console = Console::start();
+    assert_eq!(console.get("/api/schema").expect(200), model::schema());
+    let headers = [("authorization", console.authorization.as_str()), ("accept-language", "zh-CN")];
+    let schema = console.send("GET", "/api/schema", &headers, String::new()).expect(200);
+    let types = schema["$defs"].as_object().unwrap().values().chain([&schema]);
+    for (key, property) in types.filter_map(|each| each["properties"].as_object()).flatten() {
+        assert!(property["description"].as_str().unwrap().contains('。'), "{key}: {property}");
+    }
+    let schedule = schema["$defs"]["Backup"]["properties"]["schedule"]["description"].as_str().unwrap();
+    assert!(schedule.contains("`daily 02:30`\n") && !schedule.contains("Default"), "{schedule}");
+}

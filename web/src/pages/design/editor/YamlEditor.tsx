@@ -1,5 +1,6 @@
 // The cluster file as text, with the server's problems as diagnostics.
 
+import { autocompletion, type CompletionContext } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { indentOnInput } from '@codemirror/language';
 import { lintGutter, setDiagnostics } from '@codemirror/lint';
@@ -7,11 +8,15 @@ import { search, searchKeymap } from '@codemirror/search';
 import { Annotation, Compartment } from '@codemirror/state';
 import { drawSelection, EditorView, keymap } from '@codemirror/view';
 import { Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
 import { useEffect, useEffectEvent, useRef } from 'react';
 import { useTranslation } from 'react-i18next';
 
+import { api, unwrap } from '../../../api/client';
+import { useLanguage } from '../../../i18n';
 import classes from '../design.module.css';
 import type { Problem } from '../useAnalysis';
+import { complete, type Schema } from './completion';
 import { yamlSource } from './setup';
 import { useAppearance } from './useAppearance';
 
@@ -27,6 +32,8 @@ interface Props {
 
 const fromOutside = Annotation.define<boolean>();
 const look = new Compartment();
+/** The rest of a wrapped line must not look like a top-level key. */
+const hangingIndent = EditorView.theme({ '.cm-line': { paddingLeft: 'calc(6px + 8ch)', textIndent: '-8ch' } });
 
 function rangeIn(view: EditorView, problem: Problem) {
   const end = view.state.doc.length;
@@ -48,6 +55,12 @@ export function YamlEditor({ text, onChange, problems, target, onReached }: Prop
   const editor = useRef<EditorView>(null);
   const appearance = useAppearance(t('editor.label'));
   const report = useEffectEvent(onChange);
+  const { data: schema } = useQuery({
+    queryKey: ['schema', useLanguage()],
+    queryFn: ({ signal }) => unwrap(api.GET('/api/schema', { signal })),
+    staleTime: Infinity,
+  });
+  const suggest = useEffectEvent((context: CompletionContext) => (schema ? complete(schema as Schema, context) : null));
 
   const create = useEffectEvent(
     () =>
@@ -57,7 +70,9 @@ export function YamlEditor({ text, onChange, problems, target, onReached }: Prop
         extensions: [
           yamlSource,
           look.of(appearance),
+          hangingIndent,
           lintGutter(),
+          autocompletion({ override: [(context) => suggest(context)], icons: false }),
           history(),
           drawSelection(),
           indentOnInput(),

@@ -22,6 +22,7 @@ const theme = {
   '.cm-scroller': { fontFamily: 'var(--mantine-font-family-monospace)', lineHeight: '1.6' },
   '.cm-gutters': { ...SURFACE, color: 'var(--code-comment)', borderRight: BORDER },
   '.cm-tooltip, .cm-panels': { ...SURFACE, border: BORDER },
+  '.cm-completionInfo': { whiteSpace: 'pre-line', fontFamily: 'var(--mantine-font-family)' },
   '.cm-diagnostic': { maxWidth: '36rem' },
 };
 
@@ -40,4 +41,4 @@ export function appearance({ label, isDark, phrases }: Options): Extension {
   ];
 }
 
-export const yamlSource: Extension = [lineNumbers(), yaml(), syntaxHighlighting(highlighting)];
+export const yamlSource: Extension = [lineNumbers(), EditorView.lineWrapping, yaml(), syntaxHighlighting(highlighting)];

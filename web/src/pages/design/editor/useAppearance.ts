@@ -17,6 +17,7 @@ const PHRASES = {
   replace: 'replace',
   'replace all': 'replaceAll',
   close: 'close',
+  Completions: 'completions',
   '$ unchanged lines': 'unchanged',
 } as const;
 

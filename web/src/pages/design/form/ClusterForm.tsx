@@ -9,8 +9,11 @@ import classes from '../design.module.css';
 import { readForm } from '../source/read';
 import { UnsafeEditError, type Obstacle, type Path } from '../source/tree';
 import type { Problem } from '../useAnalysis';
+import { BackupSection } from './BackupSection';
 import { fieldId, FormContext, type Flush } from './context';
+import { DatabaseSection } from './DatabaseSection';
 import { HostsSection } from './HostsSection';
+import { NotifySection } from './NotifySection';
 import { ClusterSection, EndpointsSection, ExternalsSection, NetworksSection } from './sections';
 
 interface Props {
@@ -76,6 +79,9 @@ export function ClusterForm({ text, onChange, problems, pending, target, onReach
         <NetworksSection values={values} />
         <HostsSection hosts={values.hosts} target={target?.path} />
         {values.endpoints.length > 0 && <EndpointsSection values={values} />}
+        <DatabaseSection root={values.root} />
+        <BackupSection root={values.root} hosts={values.hosts} />
+        <NotifySection root={values.root} />
         {values.externals.length > 0 && <ExternalsSection values={values} />}
         <Text c="dimmed">{t('form.more')}</Text>
         {refusal && (

@@ -26,6 +26,28 @@ function search(hosts: HostValues[], query: string) {
   return { query, total: hosts.length, indices: hosts.filter(matches).map((host) => host.index) };
 }
 
+function RoleLegend() {
+  const { t } = useTranslation('design');
+  return (
+    <div className={classes.row}>
+      <Text size="xs" c="dimmed">
+        <RichText text={t('form.rolesEtcd')} />
+      </Text>
+      <details className={classes.legend}>
+        <summary>{t('form.rolesAbout')}</summary>
+        <dl>
+          {Object.entries(t('roles', { returnObjects: true })).map(([role, description]) => (
+            <div key={role}>
+              <dt className="mono">{role}</dt>
+              <dd>{description}</dd>
+            </div>
+          ))}
+        </dl>
+      </details>
+    </div>
+  );
+}
+
 export function HostsSection({ hosts, target }: { hosts: HostValues[]; target: Path | undefined }) {
   const { t } = useTranslation('design');
   const { apply, problems } = useFormContext();
@@ -98,6 +120,7 @@ export function HostsSection({ hosts, target }: { hosts: HostValues[]; target: P
           />
         </Group>
       )}
+      <RoleLegend />
       {shown.map((host) => (
         <HostRow key={host.index} host={host} hosts={hosts} onRemove={() => remove(host.index)} />
       ))}

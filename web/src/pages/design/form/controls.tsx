@@ -1,4 +1,4 @@
-// Controls that the lists of hosts and networks share.
+// Controls that the lists of hosts, networks and schemas share.
 
 import { ActionIcon, Button, type TextInputProps } from '@mantine/core';
 import { Plus, Trash2 } from 'lucide-react';
@@ -30,7 +30,7 @@ export function AddButton(props: Pick<ComponentProps<'button'>, 'ref' | 'onClick
   return <Button variant="default" size="xs" leftSection={<Plus size={14} />} {...props} />;
 }
 
-export function RemoveButton({ label, ...button }: { label: string; disabled: boolean; onClick: () => void }) {
+export function RemoveButton({ label, ...button }: { label: string; disabled?: boolean; onClick: () => void }) {
   return (
     <ActionIcon
       {...button}

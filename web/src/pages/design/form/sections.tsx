@@ -1,4 +1,4 @@
-// The sections of the form, apart from the hosts.
+// The form's sections for the cluster, its networks and its addresses.
 
 import { Stack, Switch, Text } from '@mantine/core';
 import { useRef } from 'react';
@@ -15,6 +15,7 @@ import {
   setOptional,
   setPort,
   setWords,
+  splitWords,
 } from '../source/cluster';
 import { CONSOLE, ENDPOINTS, NETWORKS, SSH, type FormValues } from '../source/read';
 import { fieldId, useFormContext, useProblemAt } from './context';
@@ -112,7 +113,7 @@ export function EndpointsSection({ values: { endpoints } }: Props) {
               path={[...ENDPOINTS, index, 'names']}
               value={names.join(', ')}
               whenComplete
-              write={(text, value) => setWords(text, [...ENDPOINTS, index, 'names'], value.match(/[^\s,，、]+/g) ?? [])}
+              write={(text, value) => setWords(text, [...ENDPOINTS, index, 'names'], splitWords(value))}
             />
           </div>
         ))}

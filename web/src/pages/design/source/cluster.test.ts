@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 
 import { addHost, addNetwork, removeHost, removeNetwork, renameHost, renameNetwork } from './cluster';
 import { setConsole, setOptional, setPort, setRack, setText, setWords } from './cluster';
-import { HOSTS, readForm, SSH } from './read';
+import { HOSTS, readForm, SSH, textAt } from './read';
 import { parseTree, pathAt, UnsafeEditError } from './tree';
 
 const examples = import.meta.glob<string>('../../../../../examples/**/*.yaml', {
@@ -35,6 +35,10 @@ describe.each(Object.entries(examples))('%s', { timeout: 60_000 }, (_, text) => 
       ...form.hosts.map((host) => ({ path: [...HOSTS, host.index, 'address'], value: host.address })),
       ...form.endpoints.map(({ path, address }) => ({ path, value: address })),
       ...form.externals,
+      ...['host', 'user']
+        .map((key) => ['spec', 'database', 'external', key])
+        .map((path) => ({ path, value: textAt(form.root, ...path) }))
+        .filter(({ value }) => value),
     ];
     for (const { path, value } of fields) {
       const edited = setText(text, path, `${value}x`);
@@ -199,12 +203,39 @@ test.each([...TEXTS, '"', "'", '\\', 'a\nb: c', '\u0085', '\u2028', 'fd00::1', '
 test.each([
   ['syntax', 'spec:\n  hosts: [{ name: a'],
   ['syntax', 'spec: {}\nspec: {}'],
-  ['shared', 'spec:\n  hosts:\n    - &a { name: a }\n    - { <<: *a, name: b }'],
-  ['shared', 'spec:\n  hosts:\n    - { name: &n a }\n  x: *n'],
   ['structure', 'spec:\n  hosts: none'],
 ])('the form refuses a text with the obstacle %s', (obstacle, text) => {
   expect(readForm(text)).toBe(obstacle);
   expect(() => renameHost(text, 0, 'c')).toThrow(UnsafeEditError);
+});
+
+test('the form refuses an alias without an anchor, and one that contains itself', () => {
+  for (const text of ['spec: { hosts: *none }', 'spec: &a { hosts: [*a] }']) expect(readForm(text)).toBe('syntax');
+});
+
+test.each([
+  'spec:\n  hosts:\n    - &a { name: a }\n    - { <<: *a, name: b }',
+  'spec:\n  hosts:\n    - { name: &n a }\n  x: *n',
+])('a shared name is shown, but not changed', (text) => {
+  expect(values(text).hosts[0]?.name).toBe('a');
+  expect(() => renameHost(text, 0, 'c')).toThrow(UnsafeEditError);
+});
+
+test('an anchor in the hosts blocks only the values that it shares', () => {
+  const text = `spec:
+  hosts:
+    - { name: a, roles: &roles [control], failureDomain: &rack { rack: 5.10 } }
+    - { name: b, roles: *roles, failureDomain: { <<: *rack } }
+`;
+  expect(values(text).hosts[1]).toMatchObject({ roles: ['control'], rack: '5.10' });
+  expect(renameHost(text, 1, 'c')).toBe(text.replace('name: b', 'name: c'));
+  expect(addHost(text)).toBe(`${text}    - { name: b2, address: "", roles: [control] }\n`);
+  for (const index of [0, 1]) {
+    for (const roles of [[], ['control', 'gateway']])
+      expect(() => setWords(text, [...HOSTS, index, 'roles'], roles)).toThrow(UnsafeEditError);
+    for (const rack of ['', 'z']) expect(() => setRack(text, index, rack)).toThrow(UnsafeEditError);
+  }
+  expect(() => removeHost(text, 0)).toThrow(UnsafeEditError);
 });
 
 test('anchors elsewhere block only the edits that they affect', () => {

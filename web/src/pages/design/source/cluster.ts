@@ -6,7 +6,7 @@ import type { Node } from 'yaml';
 import { append, edit, remove, renameKey, set } from './edit';
 import { CONSOLE, HOSTS, listAt, NETWORKS, SSH, textAt } from './read';
 import type { Value } from './render';
-import { entryOf, isShared, itemsOf, nodeAt, parseTree, UnsafeEditError } from './tree';
+import { entryOf, expandedTree, isShared, itemsOf, nodeAt, parseTree, requireUnshared, UnsafeEditError } from './tree';
 import type { Path } from './tree';
 
 /** The values that name a host, below `spec`. `*` is any list item. */
@@ -38,7 +38,8 @@ function expand(root: Node | null, pattern: string): Path[] {
   return paths;
 }
 
-const has = (root: Node | null, path: Path) => entryOf(nodeAt(root, path.slice(0, -1)), path.at(-1)) !== undefined;
+export const has = (root: Node | null, path: Path) =>
+  entryOf(nodeAt(root, path.slice(0, -1)), path.at(-1)) !== undefined;
 
 /** The references to an item of a list. A name that is used twice keeps its references. */
 function referencesTo(root: Node | null, list: Path, index: number, patterns: string[], keyPatterns: string[] = []) {
@@ -60,19 +61,36 @@ export function setText(text: string, path: Path, value: string): string {
 /** An empty value removes the key, so that its default applies. */
 export function setOptional(text: string, path: Path, value: Value): string {
   if (value !== '') return edit(text, set(path, value));
-  return has(parseTree(text), path) ? edit(text, remove(path)) : text;
+  const root = parseTree(text);
+  // The value may come from a merge key.
+  requireUnshared(root, path);
+  return has(root, path) ? edit(text, remove(path)) : text;
 }
 
+/** Like `setOptional`. The parent is removed with its last key. */
+export function setPruned(text: string, path: Path, value: Value): string {
+  const parentPath = path.slice(0, -1);
+  const parent = nodeAt(parseTree(text), parentPath);
+  const isOnlyKey = isMap(parent) && parent.items.length === 1 && parent.has(path.at(-1));
+  return setOptional(text, value === '' && isOnlyKey ? parentPath : path, value);
+}
+
+/** Other input stays text, so that the analysis reports it. */
+export const asNumber = (value: string): Value => (/^(0|[1-9]\d{0,8})$/.test(value) ? Number(value) : value);
+
 export function setPort(text: string, port: string): string {
-  return setOptional(text, [...SSH, 'port'], /^[1-9]\d{0,8}$/.test(port) ? Number(port) : port);
+  return setOptional(text, [...SSH, 'port'], asNumber(port));
 }
 
 export function setConsole(text: string, isEnabled: boolean): string {
   return setOptional(text, CONSOLE, isEnabled ? {} : '');
 }
 
+export const splitWords = (value: string): string[] => value.match(/[^\s,，、]+/g) ?? [];
+
 /** Changes a list of distinct words. The words that stay are not touched. */
 export function setWords(text: string, path: Path, words: string[]): string {
+  requireUnshared(parseTree(text), path);
   const former = listAt(parseTree(text), ...path);
   const added = [...new Set(words)].filter((word) => !former.includes(word));
   const removed = former.flatMap((word, index) => (words.includes(word) ? [] : [index]));
@@ -81,10 +99,7 @@ export function setWords(text: string, path: Path, words: string[]): string {
 }
 
 export function setRack(text: string, index: number, rack: string): string {
-  const path = [...HOSTS, index, 'failureDomain'];
-  const domains = nodeAt(parseTree(text), path);
-  const isOnlyDomain = isMap(domains) && domains.items.length === 1 && domains.has('rack');
-  return setOptional(text, rack === '' && isOnlyDomain ? path : [...path, 'rack'], rack);
+  return setPruned(text, [...HOSTS, index, 'failureDomain', 'rack'], rack);
 }
 
 export function renameHost(text: string, index: number, name: string): string {
@@ -112,7 +127,7 @@ function nextUnused(last: string, used: string[]): string {
 
 /** Adds a host with the roles of the last one. Its address stays empty: a guess could be another party's machine. */
 export function addHost(text: string): string {
-  const hosts = itemsOf(nodeAt(parseTree(text), HOSTS));
+  const hosts = itemsOf(nodeAt(expandedTree(text), HOSTS));
   const names = hosts.map((host) => textAt(host, 'name'));
   const roles = hosts.length > 0 ? listAt(hosts.at(-1), 'roles') : ['control'];
   return edit(text, append(HOSTS, { name: nextUnused(names.at(-1) || 'node0', names), address: '', roles }));

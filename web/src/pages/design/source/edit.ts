@@ -9,7 +9,7 @@ import type { Value } from './render';
 import { addItem, afterColon, applySplices, insertion, removeItem } from './splice';
 import type { Splice } from './splice';
 import { containsShared, endOf, entries, entryOf, isEmpty, isShared, isUnwritten, itemsOf } from './tree';
-import { nodeAt, parseTree, startOf, textOf, UnsafeEditError } from './tree';
+import { nodeAt, parseTree, requireUnshared, startOf, textOf, UnsafeEditError } from './tree';
 import type { Path } from './tree';
 
 /** The content of a document. A mapping is a list of entries, so that a comparison includes their order. */
@@ -51,6 +51,8 @@ function changed(data: Data, [key, ...rest]: Path, change: (data: Data) => Data 
 interface Step {
   splices: Splice[];
   path: Path;
+  /** Whether anchors and aliases below the path stay as they are. */
+  keepsContent?: boolean;
   change: (data: Data) => Data | undefined;
 }
 
@@ -62,9 +64,9 @@ export function edit(text: string, ...edits: Edit[]): string {
   const root = parseTree(text);
   if (!root) throw new UnsafeEditError('syntax');
   const steps = edits.map((each) => each(text, root));
-  for (const { path } of steps) {
-    const isAncestorShared = path.some((_, length) => isShared(nodeAt(root, path.slice(0, length))));
-    if (isAncestorShared || containsShared(nodeAt(root, path))) throw new UnsafeEditError('shared');
+  for (const { path, keepsContent } of steps) {
+    requireUnshared(root, path);
+    if (!keepsContent && containsShared(nodeAt(root, path))) throw new UnsafeEditError('shared');
   }
   const expected = steps.reduce((data, step) => changed(data, step.path, step.change) ?? null, dataOf(root));
   const splices = steps.flatMap((step) => step.splices);
@@ -102,7 +104,7 @@ export function append(path: Path, value: Value): Edit {
     const last = list.items.at(-1);
     const isBlock = isMap(last) && !last.flow && typeof value === 'object' && !Array.isArray(value);
     const splices = addItem(text, list, isBlock ? renderPairs(value) : [render(value)]);
-    return { splices, path, change: (data) => ({ items: [...itemsIn(data), dataFrom(value)] }) };
+    return { splices, path, keepsContent: true, change: (data) => ({ items: [...itemsIn(data), dataFrom(value)] }) };
   };
 }
 
@@ -131,6 +133,7 @@ export function renameKey(path: Path, name: string): Edit {
     return {
       splices: [{ from: startOf(entry.key), to: endOf(entry.key), insert: renderLike(name, entry.key) }],
       path: parentPath,
+      keepsContent: true,
       change: (data) => ({ entries: entriesIn(data).map(([old, item]) => [old === key ? name : old, item]) }),
     };
   };

@@ -3,7 +3,7 @@
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { Node } from 'yaml';
 
-import { containsShared, entryOf, isEmpty, isShared, itemsOf, nodeAt, parseTree, textOf } from './tree';
+import { entryOf, expandedTree, isEmpty, itemsOf, nodeAt, textOf } from './tree';
 import type { Obstacle, Path } from './tree';
 
 export const HOSTS = ['spec', 'hosts'] as const;
@@ -30,13 +30,15 @@ export interface EndpointValues {
 
 /** The address of a service that Quorate does not run. */
 export interface ExternalValue {
-  kind: 'database' | 'databaseUser' | 'storage' | 'service';
+  kind: 'storage' | 'service';
   name: string;
   path: Path;
   value: string;
 }
 
 export interface FormValues {
+  /** The whole file, for the fields that read their own values. */
+  root: Node;
   name: string;
   ssh: { user: string; port: string; keyFile: string };
   networks: { name: string; cidr: string }[];
@@ -56,7 +58,6 @@ function findObstacle(root: Node): Obstacle | undefined {
   const spec = nodeAt(root, ['spec']);
   const maps = [['metadata'], SSH].map((path) => nodeAt(root, path));
   const lists = [NETWORKS, HOSTS, ENDPOINTS].map((path) => nodeAt(root, path));
-  if (isShared(root) || isShared(spec) || [...maps, ...lists].some(containsShared)) return 'shared';
   const hasShape =
     isMap(root) &&
     [spec, ...maps].every((node) => isEmpty(node) || isMap(node)) &&
@@ -78,8 +79,6 @@ function readEndpoint(node: Node, index: number): EndpointValues {
 
 function readExternals(root: Node): ExternalValue[] {
   const candidates: Omit<ExternalValue, 'value'>[] = [
-    { kind: 'database', name: '', path: ['spec', 'database', 'external', 'host'] },
-    { kind: 'databaseUser', name: '', path: ['spec', 'database', 'external', 'user'] },
     { kind: 'storage', name: '', path: ['spec', 'storage', 'external', 'address'] },
     ...itemsOf(nodeAt(root, ['spec', 'services'])).map((service, index) => ({
       kind: 'service' as const,
@@ -93,12 +92,13 @@ function readExternals(root: Node): ExternalValue[] {
 }
 
 export function readForm(text: string): FormValues | Obstacle {
-  const root = parseTree(text);
+  const root = expandedTree(text);
   if (!root) return 'syntax';
   const list = (path: Path) => itemsOf(nodeAt(root, path));
   const ssh = nodeAt(root, SSH);
   return (
     findObstacle(root) ?? {
+      root,
       name: textAt(root, 'metadata', 'name'),
       ssh: { user: textAt(ssh, 'user'), port: textAt(ssh, 'port'), keyFile: textAt(ssh, 'keyFile') },
       networks: list(NETWORKS).map((node) => ({ name: textAt(node, 'name'), cidr: textAt(node, 'cidr') })),

@@ -1,6 +1,6 @@
 // Reads a cluster file into a syntax tree whose nodes know their place in the text.
 
-import { isAlias, isMap, isNode, isScalar, isSeq, parseDocument, visit } from 'yaml';
+import { Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument, visit } from 'yaml';
 import type { Node, Pair, YAMLMap } from 'yaml';
 
 export type Path = readonly (string | number)[];
@@ -27,6 +27,28 @@ export function parseTree(text: string): Node | null {
     latest = { text, root: document.errors.length > 0 ? null : document.contents };
   }
   return latest.root;
+}
+
+/** Enough for the aliases of the largest cluster, and a bound for nested ones. */
+const MAX_ALIAS_COUNT = 10_000;
+
+/** Like `parseTree`, with copies in place of aliases and merge keys. Its nodes are for reading only. */
+export function expandedTree(text: string): Node | null {
+  const root = parseTree(text);
+  if (!root || !containsShared(root)) return root;
+  const document = parseDocument(text, { merge: true });
+  visit(document, {
+    Scalar(position, node) {
+      if (position !== 'key' && node.value !== null) node.value = textOf(node);
+    },
+  });
+  try {
+    const data: unknown = document.toJS({ maxAliasCount: MAX_ALIAS_COUNT });
+    return parseDocument(new Document(data, { aliasDuplicateObjects: false }).toString()).contents;
+  } catch {
+    // An alias has no anchor, or refers to itself.
+    return null;
+  }
 }
 
 /** A scalar as it is written, so that `5.10` stays `5.10`. */
@@ -77,6 +99,12 @@ export function isUnwritten(node: Node | null): boolean {
 /** Whether a change of this node would affect another place, or its content comes from one. */
 export function isShared(node: unknown): boolean {
   return isAlias(node) || (isNode(node) && Boolean(node.anchor)) || entryOf(node, '<<') !== undefined;
+}
+
+/** Refuses a change at or below a shared node. */
+export function requireUnshared(root: Node | null, path: Path): void {
+  const nodes = [root, ...path.map((_, index) => nodeAt(root, path.slice(0, index + 1)))];
+  if (nodes.some(isShared)) throw new UnsafeEditError('shared');
 }
 
 export function containsShared(node: Node | undefined): boolean {
