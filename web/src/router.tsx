@@ -19,6 +19,7 @@ import { CrashPage, NotFoundPage, OperatorOnly } from './shell/errorPages';
 import { Shell } from './shell/Shell';
 
 // Only the operator's pages are loaded on demand. The views must open while the serving host fails over.
+const ConnectPage = lazy(async () => ({ default: (await import('./pages/connect/ConnectPage')).ConnectPage }));
 const DesignPage = lazy(async () => ({ default: (await import('./pages/design/DesignPage')).DesignPage }));
 const OperatePage = lazy(async () => ({ default: (await import('./pages/operate/OperatePage')).OperatePage }));
 const RunPage = lazy(async () => ({ default: (await import('./pages/runs/RunPage')).RunPage }));
@@ -35,12 +36,13 @@ const pages = [
   { path: 'alerts', element: <AlertsPage /> },
   { path: 'backups', element: <BackupsPage /> },
   { path: 'certificates', element: <CertificatesPage /> },
+  { path: 'logs', element: <LogsPage /> },
   {
     element: <OperatorOnly />,
     children: [
-      { path: 'logs', element: <LogsPage /> },
       { path: 'design', element: <DesignPage /> },
       { path: 'operate', element: <OperatePage /> },
+      { path: 'connect', element: <ConnectPage /> },
       { path: 'runs/:id', element: <RunPage /> },
     ],
   },

@@ -48,6 +48,7 @@ const PAGES = {
   '/logs': '[role=log]',
   '/design': '[data-capability=database]',
   '/operate': '[data-operation=apply]',
+  '/connect': '[data-schema=platform]',
 };
 
 // A trace of a hundred runs of axe is too large to be of use.
@@ -111,7 +112,9 @@ test('markup in a log line stays text', async ({ page, startConsole }) => {
   );
   await startConsole(labOperator()).signIn(page);
   await navigate(page, '/logs');
-  await page.getByLabel('Host', { exact: true }).selectOption('node1');
+  await page.getByRole('combobox', { name: 'Hosts' }).fill('node1');
+  await page.getByRole('option', { name: 'node1' }).click();
+  await page.keyboard.press('Escape');
   await page.getByLabel('Component', { exact: true }).selectOption('etcd');
   await expect(page.getByRole('log')).toContainText(MARKUP);
   await expectNoInjectedElement(page);

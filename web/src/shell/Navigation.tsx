@@ -8,6 +8,7 @@ import {
   History,
   Network,
   PencilRuler,
+  Plug,
   ScrollText,
   Server,
   Wrench,
@@ -49,7 +50,8 @@ export function Navigation({ onNavigate }: { onNavigate?: () => void }) {
   const { isOperator } = useSession();
   const { cluster } = useLive();
   const alerts = useAlerts().data?.alerts;
-  const firing = (cluster && alerts?.filter(({ state }) => state === 'firing').length) ?? 0;
+  const firing =
+    (cluster && alerts?.filter(({ state, inhibitedBy }) => state === 'firing' && !inhibitedBy).length) ?? 0;
 
   const item = (to: string, name: keyof typeof en.nav, Icon: LucideIcon, count?: ReactNode) => (
     <li>
@@ -85,6 +87,7 @@ export function Navigation({ onNavigate }: { onNavigate?: () => void }) {
         <Section title={t('nav.manage')}>
           {item('/design', 'design', PencilRuler)}
           {item('/operate', 'operate', Wrench)}
+          {item('/connect', 'connect', Plug)}
         </Section>
       )}
     </nav>

@@ -7,11 +7,12 @@ import { useLive } from '../live/useLive';
 /** The cluster's state in one word, for the header and the document's title. */
 export function useHeadline(): { state: string; tone: DisplayTone; text: string } {
   const { t } = useTranslation(['common', 'shell']);
-  const { cluster, stale, stage, connection } = useLive();
+  const { cluster, stale, stage, connection, errors } = useLive();
   if (cluster) {
     const state = stale ? 'stale' : cluster.state;
     return { state, tone: STATE_TONES[state], text: t(`state.${state}`) };
   }
   const state = connection === 'lost' ? 'lost' : stage;
-  return { state, tone: 'neutral', text: t(`shell:stage.${state}`) };
+  const label = state === 'noFile' && errors.length > 0 ? 'invalidFile' : state;
+  return { state, tone: 'neutral', text: t(`shell:stage.${label}`) };
 }

@@ -18,6 +18,7 @@ export default {
     logs: 'Logs',
     design: 'Design',
     operate: 'Operate',
+    connect: 'Connect',
     problems: '{{count}} with problems',
     firing: '{{count}} firing',
   },
@@ -36,7 +37,8 @@ export default {
   },
   stage: {
     connecting: 'Connecting',
-    noFile: 'No valid file',
+    noFile: 'Not saved yet',
+    invalidFile: 'Saved file is invalid',
     notConnected: 'Not connected',
     notDeployed: 'Not deployed',
     unavailable: 'No status',
@@ -68,7 +70,8 @@ export default {
     title: 'Page not found',
     text: 'Check the address, or start from the overview.',
     readOnlyTitle: 'Not available in this console',
-    readOnly: 'This console is read-only. For design, operations and logs, run `quorate console` on your own machine.',
+    readOnly:
+      'This console is read-only. For design, operations, logs and connection details, run `quorate console` on your own machine.',
     back: 'Go to the overview',
   },
 };

@@ -21,6 +21,7 @@ export default {
     logs: '日志',
     design: '设计',
     operate: '运维',
+    connect: '连接信息',
     problems: '{{count}} 项异常',
     firing: '{{count}} 条已触发',
   },
@@ -39,7 +40,8 @@ export default {
   },
   stage: {
     connecting: '正在连接',
-    noFile: '没有有效的文件',
+    noFile: '尚未保存',
+    invalidFile: '已保存的文件无效',
     notConnected: '未连接',
     notDeployed: '未部署',
     unavailable: '无法获取状态',
@@ -71,7 +73,7 @@ export default {
     title: '页面不存在',
     text: '请检查地址，或返回概览。',
     readOnlyTitle: '此控制台不提供该页面',
-    readOnly: '此控制台为只读。如需设计、运维或查看日志，请在您自己的机器上运行 `quorate console`。',
+    readOnly: '此控制台为只读。如需设计、运维或查看日志和连接信息，请在您自己的机器上运行 `quorate console`。',
     back: '返回概览',
   },
 } satisfies Translation<typeof en>;

@@ -140,7 +140,7 @@ fn the_console_runs_unprivileged_on_every_host_until_it_is_disabled() {
         let (status, body) = client.get(&vip, route);
         assert_eq!(status, 200, "{route}: {body}");
     }
-    for route in ["logs", "file", "templates", "operations", "runs"] {
+    for route in ["logs", "file", "templates", "schema", "operations", "runs", "connection", "connection/root-ca"] {
         assert_eq!(client.get(&vip, route).0, 404, "{route}");
     }
 
