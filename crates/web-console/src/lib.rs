@@ -7,6 +7,7 @@
 pub mod api;
 mod assets;
 pub mod cluster;
+mod connection;
 mod design;
 pub mod error;
 pub mod events;

@@ -16,7 +16,7 @@ use crate::guard::{self, Guard};
 use crate::views::Monitor;
 use crate::what_if::Calculator;
 use crate::workspace::Workspace;
-use crate::{assets, design, error, logs, runs, session, views, what_if};
+use crate::{assets, connection, design, error, logs, runs, session, views, what_if};
 
 #[derive(utoipa::OpenApi)]
 #[openapi(
@@ -37,9 +37,10 @@ pub(crate) fn router(guard: Guard, monitor: Arc<Monitor>, operator: Option<Opera
     let calculator = Calculator::new(Arc::clone(&monitor), operator.as_ref().map(|parts| Arc::clone(&parts.workspace)));
     let mut api = OpenApiRouter::new()
         .merge(session::routes().with_state(Arc::clone(&guard.sessions)))
-        .merge(views::routes().with_state(monitor))
+        .merge(views::routes().with_state(Arc::clone(&monitor)))
         .merge(what_if::routes().with_state(Arc::new(calculator)));
     if let Some(OperatorParts { workspace, runs }) = operator {
+        api = api.merge(connection::routes().with_state(connection::Connections::new(monitor, Arc::clone(&workspace))));
         api = api.merge(design::routes().merge(logs::routes()).with_state(workspace));
         api = api.merge(runs::routes().with_state(runs));
     }
@@ -61,6 +62,7 @@ pub fn openapi(mode: Mode) -> OpenApi {
         vec![session::routes().into_openapi(), views::routes().into_openapi(), what_if::routes().into_openapi()];
     if mode == Mode::Operator {
         parts.extend([design::routes().into_openapi(), logs::routes().into_openapi(), runs::routes().into_openapi()]);
+        parts.push(connection::routes().into_openapi());
     }
     parts.into_iter().for_each(|part| document.merge(part));
     let bearer = SecurityScheme::Http(Http::new(HttpAuthScheme::Bearer));

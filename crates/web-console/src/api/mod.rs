@@ -6,6 +6,7 @@
 mod alerts;
 mod backups;
 mod common;
+mod connection;
 mod design;
 mod operations;
 mod records;
@@ -17,6 +18,7 @@ mod survey;
 pub use alerts::*;
 pub use backups::*;
 pub use common::*;
+pub use connection::*;
 pub use design::*;
 pub use operations::*;
 pub use records::*;
