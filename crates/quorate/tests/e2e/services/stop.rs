@@ -9,8 +9,7 @@ use crate::support::{Demo, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
 /// Each start of a server appends a line to `/srv/starts`.
-const SERVICES: &str = r#"  endpoints: [{ name: platform, vip: 10.88.0.100 }]
-  services:
+const SERVICES: &str = r#"  services:
     - name: web
       hosts: [node1, node2]
       publish: [{ port: 8080 }]
@@ -26,8 +25,7 @@ fn starts(demo: &Demo) -> [String; 3] {
 
 #[test]
 fn stopped_services_stay_stopped_until_they_are_started() {
-    let file = FILE.replace("roles: [control]", "roles: [control, gateway]") + SERVICES;
-    let mut demo = with_bricks("e2e-service-stop", &file);
+    let mut demo = with_bricks("e2e-service-stop", &format!("{FILE}{SERVICES}"));
     demo.apply().expect(0);
     let address = format!("{}:80", demo.platform_vip());
     let before = starts(&demo);
