@@ -39,7 +39,7 @@ test('the plan starts with the diff of the file, and the result shows the log of
   await expectRun(page, 'failed');
   await expect(page).not.toHaveTitle(/^Waiting/);
   await inspect(page, 'run-failed');
-  await expect(page.getByText('GIT NOT FOUND')).toHaveCount(1);
+  await expect(page.getByText(/GIT NOT FOUND/)).toHaveCount(1);
   await expect(page.locator('[data-pinned] pre')).toContainText('GIT NOT FOUND');
 
   const revision = async () => JSON.parse(await cli('config', 'revisions', '--json')).revisions[0];
