@@ -13,7 +13,10 @@ const SERVICES: &str = r#"  services:
     - name: web
       hosts: [node1, node2]
       publish: [{ port: 8080 }]
-      run: { user: root, command: [/bin/sh, -c, "echo >> /srv/starts; exec python3 -m http.server 8080"], env: { V: one } }
+      run:
+        user: root
+        command: [/bin/sh, -c, "echo >> /srv/starts; exec python3 -m http.server --protocol HTTP/1.1 8080"]
+        env: { V: one }
     - name: store
       hosts: [node1, node2]
       run: { once: true, user: root, command: [/bin/sh, -c, "echo >> /srv/starts; exec sleep infinity"] }
