@@ -190,6 +190,7 @@ export default {
     weekly: 'Weekly backups to keep',
   },
   notify: {
+    remove: 'Remove notification settings',
     title: 'Notifications',
     about: 'The cluster reports failures and recoveries to these channels.',
     channels: { webhook: 'Webhook', dingtalk: 'DingTalk', feishu: 'Feishu or Lark', wecom: 'WeCom', email: 'Email' },

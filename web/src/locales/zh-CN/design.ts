@@ -183,6 +183,7 @@ export default {
     weekly: '保留的每周备份数',
   },
   notify: {
+    remove: '删除通知设置',
     title: '通知',
     about: '集群通过这些渠道报告故障和恢复。',
     channels: { webhook: 'Webhook', dingtalk: '钉钉', feishu: '飞书', wecom: '企业微信', email: '邮件' },

@@ -104,6 +104,7 @@ export function BackupSection({ root, hosts }: Props) {
               description={<RichText text={t('backup.scheduleAbout')} />}
               path={[...BACKUP, 'schedule']}
               kind="optional"
+              halfWidth
               placeholder="daily 02:30"
             />
             <Setting

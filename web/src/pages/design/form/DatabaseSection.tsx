@@ -49,7 +49,7 @@ export function DatabaseSection({ root }: { root: Node }) {
         </div>
         {isExternal && (
           <>
-            <Setting root={root} label={t('database.server')} path={[...EXTERNAL, 'host']} />
+            <Setting root={root} label={t('database.server')} path={[...EXTERNAL, 'host']} halfWidth />
             <Setting
               root={root}
               label={t('database.port')}

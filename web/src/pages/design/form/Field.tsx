@@ -5,7 +5,7 @@ import type { TextInputProps } from '@mantine/core';
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 
 import { RichText } from '../../../components';
-import { setText } from '../source/cluster';
+import { setText, toHalfWidth } from '../source/cluster';
 import type { Path } from '../source/tree';
 import { fieldId, useFormContext, useProblemAt } from './context';
 
@@ -18,11 +18,13 @@ interface Props extends Omit<TextInputProps, 'value' | 'onChange'> {
   write?: (text: string, value: string) => string;
   /** Writes only when the user leaves the field or presses Enter, because a partial value would do harm. */
   whenComplete?: boolean;
+  /** Converts full-width input, for values such as addresses that cannot contain it. */
+  halfWidth?: boolean;
   /** The reason why a value must not be written. */
   refuse?: (value: string) => string | undefined;
 }
 
-export function Field({ path, value, write, whenComplete, refuse, ...input }: Props) {
+export function Field({ path, value, write, whenComplete, halfWidth, refuse, ...input }: Props) {
   const { apply, pending } = useFormContext();
   const problem = useProblemAt(path);
   const element = useRef<HTMLInputElement>(null);
@@ -34,7 +36,9 @@ export function Field({ path, value, write, whenComplete, refuse, ...input }: Pr
 
   function commit(): boolean {
     if (refusal) return false;
-    const isWritten = text === value || apply((source) => (write ? write(source, text) : setText(source, path, text)));
+    const entered = halfWidth ? toHalfWidth(text) : text;
+    const isWritten =
+      text === value || apply((source) => (write ? write(source, entered) : setText(source, path, entered)));
     setTyped(undefined);
     return isWritten;
   }

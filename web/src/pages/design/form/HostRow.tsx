@@ -36,7 +36,7 @@ export function HostRow({ host: { index, name, address, rack, roles }, hosts, on
           siblings={hosts}
           write={(text, value) => renameHost(text, index, value)}
         />
-        <Field label={t('form.hostAddress')} path={[...path, 'address']} value={address} />
+        <Field label={t('form.hostAddress')} path={[...path, 'address']} value={address} halfWidth />
         <Field
           label={t('form.hostRack')}
           placeholder={t('form.optional')}

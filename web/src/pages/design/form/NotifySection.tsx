@@ -1,4 +1,4 @@
-import { Stack, Switch, Text } from '@mantine/core';
+import { Button, Stack, Switch, Text } from '@mantine/core';
 import { useTranslation } from 'react-i18next';
 import type { Node } from 'yaml';
 
@@ -22,9 +22,9 @@ function EmailFields({ root }: { root: Node }) {
   });
   return (
     <div className={classes.pairs}>
-      <Setting root={root} {...field('server')} />
+      <Setting root={root} {...field('server')} halfWidth />
       <Setting root={root} {...field('port')} kind="count" placeholder="587" />
-      <Setting root={root} {...field('from')} />
+      <Setting root={root} {...field('from')} halfWidth />
       <Field
         {...field('to')}
         placeholder={t('notify.toHint')}
@@ -74,8 +74,15 @@ function ChannelRow({ root, channel }: { root: Node; channel: Channel }) {
 
 export function NotifySection({ root }: { root: Node }) {
   const { t } = useTranslation('design');
+  const { apply } = useFormContext();
+  // `notify` is invalid without a channel.
+  const actions = isSet(root, NOTIFY) && !CHANNELS.some((channel) => isSet(root, [...NOTIFY, channel])) && (
+    <Button variant="default" size="xs" onClick={() => apply((text) => setOptional(text, NOTIFY, ''))}>
+      {t('notify.remove')}
+    </Button>
+  );
   return (
-    <Panel title={t('notify.title')} description={t('notify.about')} flush>
+    <Panel title={t('notify.title')} description={t('notify.about')} actions={actions} flush>
       {CHANNELS.map((channel) => (
         <ChannelRow key={channel} root={root} channel={channel} />
       ))}

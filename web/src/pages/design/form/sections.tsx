@@ -86,7 +86,7 @@ export function NetworksSection({ values: { networks } }: Props) {
               siblings={networks}
               write={(text, value) => renameNetwork(text, index, value)}
             />
-            <Field label={t('form.networkRange')} path={[...NETWORKS, index, 'cidr']} value={cidr} />
+            <Field label={t('form.networkRange')} path={[...NETWORKS, index, 'cidr']} value={cidr} halfWidth />
             <RemoveButton
               label={t('form.removeNetwork', { name })}
               disabled={networks.length === 1}
@@ -106,7 +106,7 @@ export function EndpointsSection({ values: { endpoints } }: Props) {
       <Stack gap="sm">
         {endpoints.map(({ name, kind, path, address, names }, index) => (
           <div key={index} className={classes.pairs}>
-            <Field label={t(`form.endpoint.${kind}`, { name })} path={path} value={address} />
+            <Field label={t(`form.endpoint.${kind}`, { name })} path={path} value={address} halfWidth />
             <Field
               label={t('form.endpointNames', { name })}
               placeholder={t('form.endpointNamesHint')}
@@ -128,7 +128,7 @@ export function ExternalsSection({ values: { externals } }: Props) {
     <Panel title={t('form.externals')} description={t('form.externalsAbout')}>
       <div className={classes.pairs}>
         {externals.map(({ kind, name, path, value }) => (
-          <Field key={fieldId(path)} label={t(`form.external.${kind}`, { name })} path={path} value={value} />
+          <Field key={fieldId(path)} label={t(`form.external.${kind}`, { name })} path={path} value={value} halfWidth />
         ))}
       </div>
     </Panel>

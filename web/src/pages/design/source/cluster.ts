@@ -75,8 +75,15 @@ export function setPruned(text: string, path: Path, value: Value): string {
   return setOptional(text, value === '' && isOnlyKey ? parentPath : path, value);
 }
 
+/** Converts the full-width digits, letters and punctuation of a Chinese input method to ASCII. */
+export const toHalfWidth = (value: string) =>
+  value.replace(/[\u3000\uff01-\uff5e]/g, (char) => char.normalize('NFKC')).replaceAll('。', '.');
+
 /** Other input stays text, so that the analysis reports it. */
-export const asNumber = (value: string): Value => (/^(0|[1-9]\d{0,8})$/.test(value) ? Number(value) : value);
+export function asNumber(value: string): Value {
+  const digits = toHalfWidth(value).trim();
+  return /^\d{1,9}$/.test(digits) ? Number(digits) : value;
+}
 
 export function setPort(text: string, port: string): string {
   return setOptional(text, [...SSH, 'port'], asNumber(port));
@@ -86,7 +93,7 @@ export function setConsole(text: string, isEnabled: boolean): string {
   return setOptional(text, CONSOLE, isEnabled ? {} : '');
 }
 
-export const splitWords = (value: string): string[] => value.match(/[^\s,，、]+/g) ?? [];
+export const splitWords = (value: string): string[] => toHalfWidth(value).match(/[^\s,;、]+/g) ?? [];
 
 /** Changes a list of distinct words. The words that stay are not touched. */
 export function setWords(text: string, path: Path, words: string[]): string {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 
-import { asNumber, setPruned } from './cluster';
+import { asNumber, setPruned, setWords, splitWords, toHalfWidth } from './cluster';
 import { addSchema, BACKUP, CHANNELS, isReference, MODES, NOTIFY, removeSchema } from './settings';
 import { setBackupTarget, setChannel, setMode, setSecret } from './settings';
 import { UnsafeEditError } from './tree';
@@ -84,9 +84,35 @@ test('a secret is only ever a reference', () => {
   expect(['~/hook', 'https://a/b'].map((value) => isReference('file', value))).toEqual([true, false]);
 });
 
-test('the last channel takes its section with it', () => {
-  const text = 'spec:\n  time: {}\n  notify: { language: zh-CN, wecom: {}, email: {} }\n';
-  const one = setChannel(text, 'email', false);
-  expect(one).toContain('{ language: zh-CN, wecom: {} }');
-  expect(setChannel(one, 'wecom', false)).toBe('spec:\n  time: {}\n');
+test('the language and the proxy outlive the last channel', () => {
+  const text = 'spec:\n  notify:\n    language: zh-CN\n    wecom: {}\n    proxy: http://proxy:3128\n';
+  const none = setChannel(text, 'wecom', false);
+  expect(none).toBe(text.replace('    wecom: {}\n', ''));
+  expect(parse(setChannel(none, 'feishu', true)).spec.notify).toEqual({
+    language: 'zh-CN',
+    proxy: 'http://proxy:3128',
+    feishu: expect.anything(),
+  });
+});
+
+test('the last channel removes an otherwise empty section, but not its comments', () => {
+  const text = 'spec:\n  time: {}\n  notify: # one\n    # two\n    email:\n      server: a # three\n      to: [b]\n';
+  expect(setChannel(text, 'email', false)).toBe('spec:\n  time: {}\n  # one\n  # two\n  # three\n');
+});
+
+test('switching backups off keeps every comment, and no part of a value', () => {
+  const text = BLOCK.replace('/mnt/backup', '"/mnt/a #1" # NAS').replace('      to:', '      # target\n      to:');
+  expect(setBackupTarget(text, undefined)).toBe(text.replace(/backup:[^]*/, '# target\n    # NAS\n    # often\n'));
+});
+
+test('Chinese punctuation separates recipients, and a recipient that stays keeps its comment', () => {
+  const text = 'spec:\n  notify:\n    email:\n      to:\n        - a@x.cn # A\n        - b@x.cn # B\n';
+  expect(setWords(text, [...NOTIFY, 'email', 'to'], splitWords('a@x.cn，b@x.cn；c＠x。cn、d@x.cn; e@x.cn'))).toBe(
+    `${text}        - c@x.cn\n        - d@x.cn\n        - e@x.cn\n`,
+  );
+});
+
+test('full-width input is converted to ASCII', () => {
+  expect(['１４', ' 14\u3000', '010', '十四', '²'].map(asNumber)).toEqual([14, 14, 10, '十四', '²']);
+  expect(['daily\u3000０２：30', '10。0。0。0／24'].map(toHalfWidth)).toEqual(['daily 02:30', '10.0.0.0/24']);
 });

@@ -3,7 +3,7 @@
 
 import { isMap, type Node } from 'yaml';
 
-import { has, setOptional, setPruned } from './cluster';
+import { setOptional, setPruned } from './cluster';
 import { append, edit, remove, renameKey, set } from './edit';
 import type { Value } from './render';
 import { entries, entryOf, isEmpty, nodeAt, parseTree, textOf, type Path } from './tree';
@@ -82,9 +82,8 @@ export function setChannel(text: string, channel: Channel, isEnabled: boolean): 
   const initial: Value =
     channel === 'email' ? { server: '', from: '', to: [] } : { urlFrom: { env: `${channel.toUpperCase()}_URL` } };
   if (isEnabled) return edit(text, set([...NOTIFY, channel], initial));
-  // `notify` is invalid without a channel.
-  const isLast = CHANNELS.every((other) => other === channel || !has(parseTree(text), [...NOTIFY, other]));
-  return setOptional(text, isLast ? NOTIFY : [...NOTIFY, channel], '');
+  // Settings such as the proxy stay for the next channel. Until then, the analysis reports the missing channel.
+  return setPruned(text, [...NOTIFY, channel], '');
 }
 
 /** Sets where a secret is read from. An empty reference removes an optional secret. */

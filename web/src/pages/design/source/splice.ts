@@ -3,7 +3,7 @@
 import { isNode, isSeq } from 'yaml';
 import type { Node, YAMLMap, YAMLSeq } from 'yaml';
 
-import { endOf, startOf, UnsafeEditError } from './tree';
+import { commentsBetween, endOf, startOf, UnsafeEditError } from './tree';
 import type { Entry } from './tree';
 
 export interface Splice {
@@ -95,14 +95,17 @@ export function addItem(text: string, collection: Collection, lines: string[]): 
 
 /**
  * Removes an item. Comments on lines before and after it stay, because they often describe the whole collection. A
- * comment on a list item's own lines describes that item, and is removed with it.
+ * comment on a list item's own lines describes that item, and is removed with it. The comments of a key and its
+ * value all stay, each on its own line.
  */
 export function removeItem(text: string, collection: Collection, index: number): Splice[] {
   const items = collection.items as Item[];
   const item = items[index];
   if (!item) throw new UnsafeEditError('structure');
   const [start, end] = [itemStart(item), endOf(item)];
-  const wholeLines = [deletion(lineStart(text, start) - 1, lineEnd(text, end))];
+  const comments = isSeq(collection) ? [] : commentsBetween(text, start, lineEnd(text, end));
+  const insert = comments.map((comment) => `\n${before(text, start)}${comment}`).join('');
+  const wholeLines = [{ from: lineStart(text, start) - 1, to: lineEnd(text, end), insert }];
   const [previous, next] = [items[index - 1], items[index + 1]];
 
   if (collection.flow) {
@@ -122,6 +125,5 @@ export function removeItem(text: string, collection: Collection, index: number):
     if (!next || text.slice(end, itemStart(next)).includes('#')) throw new UnsafeEditError('structure');
     return [deletion(start, itemStart(next))];
   }
-  const comment = text.slice(end, lineEnd(text, end)).indexOf('#');
-  return comment < 0 ? wholeLines : [deletion(start, end + comment)];
+  return wholeLines;
 }

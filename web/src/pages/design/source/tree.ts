@@ -1,7 +1,7 @@
 // Reads a cluster file into a syntax tree whose nodes know their place in the text.
 
-import { Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument, visit } from 'yaml';
-import type { Node, Pair, YAMLMap } from 'yaml';
+import { Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument, Parser, visit } from 'yaml';
+import type { CST, Node, Pair, YAMLMap } from 'yaml';
 
 export type Path = readonly (string | number)[];
 export type Entry = Pair<Node, Node | null>;
@@ -89,6 +89,22 @@ export function endOf(item: Node | Entry): number {
   if (!isNode(item)) return endOf(item.value && !isUnwritten(item.value) ? item.value : item.key);
   const last = (isMap(item) || isSeq(item)) && !item.flow ? item.items.at(-1) : undefined;
   return last ? endOf(last as Node | Entry) : (item.range?.[1] ?? 0);
+}
+
+/** The comments that start in a range of the text. A `#` inside a scalar is not a comment. */
+export function commentsBetween(text: string, from: number, to: number): string[] {
+  if (!text.slice(from, to).includes('#')) return [];
+  const comments: CST.SourceToken[] = [];
+  function collect(token: unknown) {
+    if (typeof token !== 'object' || token === null) return;
+    if ('type' in token && token.type === 'comment') comments.push(token as CST.SourceToken);
+    else Object.values(token).forEach(collect);
+  }
+  collect([...new Parser().parse(text)]);
+  return comments
+    .filter(({ offset }) => from <= offset && offset < to)
+    .sort((a, b) => a.offset - b.offset)
+    .map(({ source }) => source);
 }
 
 /** Whether nothing follows the colon. */
