@@ -64,6 +64,8 @@ class FieldReference:
                 yield name, form, path
             elif "items" in form:
                 yield from self.objects(form["items"], f"{path}[]")
+            elif isinstance(form.get("additionalProperties"), dict):
+                yield from self.objects(form["additionalProperties"], f"{path}.*")
 
     def resolve(self, path: str) -> tuple[str, Schema]:
         name, node = self.schema["title"], self.schema

@@ -152,7 +152,7 @@ fn write_readings(text: &mut String, reports: &[&ProbeReport], component_metrics
     }
 }
 
-/// Exports the warnings of passing probes, and whether each singleton service has a running instance.
+/// Exports the warnings of passing probes, the stopped services, and whether each singleton has a running instance.
 fn write_warnings_and_singletons(text: &mut String, reports: &[&ProbeReport]) {
     let passed = reports.iter().filter(|r| r.ok && r.component != "endpoint");
     let metric = "quorate_probe_warning";
@@ -164,6 +164,12 @@ fn write_warnings_and_singletons(text: &mut String, reports: &[&ProbeReport]) {
             &[("component", &report.component), ("name", &report.name), ("code", &note.code)],
             1,
         );
+    }
+    let metric = "quorate_service_stopped";
+    write_header(text, metric, "An operator has stopped this host's instance of a service.", "gauge");
+    let is_stopped = |r: &&&ProbeReport| r.note.as_ref().is_some_and(|note| note.code == wire::code::SERVICE_STOPPED);
+    for report in reports.iter().filter(is_stopped) {
+        write_sample(text, metric, &[("component", &report.component)], 1);
     }
     let metric = "quorate_service_active";
     write_header(text, metric, "Whether this host sees a running instance of a single-instance service.", "gauge");

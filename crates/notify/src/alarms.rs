@@ -127,6 +127,10 @@ fn port_alarm_name(port: &PublishedPort<'_>) -> String {
     format!("QuorateUnreached:{}", port.address)
 }
 
+fn is_service(alert: &Alert) -> bool {
+    components::is_part(&alert.component, components::SERVICE)
+}
+
 fn host_fault_code(alert: &ReadingAlert) -> Option<&'static str> {
     HOST_FAULTS.into_iter().find(|(name, _)| *name == alert.rule.name).map(|(_, code)| code)
 }
@@ -200,7 +204,11 @@ impl Round<'_> {
                 self.raise_maintenance(host.as_str());
             }
             if alert.level != Level::Reduced || !unplanned.is_empty() {
-                let lacks_data = lost.iter().any(|other| other.is_stateful() && alert.needs.contains(&other.component));
+                // No capability states the needs of an auxiliary component, such as fencing. Any outage may stop it.
+                let is_auxiliary = alert.needs.is_empty() && !alert.is_stateful() && !is_service(alert);
+                let is_needed =
+                    |other: &Alert| alert.needs.contains(&other.component) || (is_auxiliary && other.outage);
+                let lacks_data = lost.iter().any(|other| other.is_stateful() && is_needed(other));
                 self.raise(alert.name(), self.member_alarm(alert, lacks_data), deploying);
             }
         }
@@ -231,16 +239,22 @@ impl Round<'_> {
         };
         // The members of a group without a quorum all fail, although nothing is wrong with them.
         let lacks_quorum = alert.is_stateful() && alert.outage && alert.total - unreachable.len() < alert.below;
-        let is_explained = |host: &&&HostName| {
+        let is_explained = |host: &HostName| {
             lacks_data || lacks_quorum || (alert.is_stateful() && self.faulty_hosts.contains(host.as_str()))
         };
-        let failure = Note::new("event-failed").with("component", &alert.component);
-        let causes = unplanned.iter().filter(|host| !is_explained(host));
-        let mut lines: Vec<_> =
-            causes.map(|host| Line::on_host(Section::Cause, failure.clone(), host.as_str())).collect();
+        let cause = |host: &&HostName| {
+            let labels = [("component", alert.component.as_str()), (INSTANCE, host.as_str())];
+            let code = match self.metrics.values("quorate_service_stopped", &labels).is_empty() {
+                false => "event-stopped",
+                true if is_explained(host) => return None,
+                true => "event-failed",
+            };
+            Some(Line::on_host(Section::Cause, Note::new(code).with("component", &alert.component), host.as_str()))
+        };
+        let mut lines: Vec<_> = unplanned.iter().filter_map(cause).collect();
         lines.extend(match alert.level {
             _ if alert.outage => Some(Line::of_component(Section::Outage, "event-lost", &alert.component)),
-            Level::Lost => Some(Line::new(Section::Outage, alert.note())),
+            Level::Lost => Some(Line::new(Section::Redundancy, alert.note())),
             Level::NoMargin => Some(Line::of_component(Section::Redundancy, "event-no-margin", &alert.component)),
             Level::Reduced => {
                 hold_s.map(|_| Line::of_component(Section::Redundancy, "event-reduced", &alert.component))

@@ -135,6 +135,24 @@ fn a_service_is_a_cause_only_if_its_database_works() {
 }
 
 #[test]
+fn a_stopped_service_is_not_reported_as_failing() {
+    let cluster = cluster("  services: [{ name: web, role: control, run: { command: [/bin/web] } }]\n");
+    let stopped = probe("service/web", false) + "quorate_service_stopped{component=\"service/web\"} 1\n";
+    let lines = lines(&evaluate(&cluster, &[stopped.as_str(); 3]));
+    let codes: Vec<_> = lines.iter().filter_map(|line| line.split(' ').next()).collect();
+    assert_eq!(codes, ["event-stopped", "event-lost", "event-step-start"]);
+}
+
+#[test]
+fn the_loss_of_the_backups_adds_no_line_to_an_outage() {
+    let backup = "    backup: { to: { directory: { host: node1, path: /mnt/backup } } }\n    schemas:";
+    let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("    schemas:", backup)).unwrap();
+    let survivor = probe("etcd", false) + &probe("galera", false) + &probe("backup", false);
+    let lines = lines(&evaluate(&cluster, &[&survivor]));
+    assert!(!lines.iter().any(|line| line.contains("backup")), "{lines:?}");
+}
+
+#[test]
 fn an_etcd_alarm_is_reported_with_the_outage_that_it_causes() {
     for alarm in ["full", "corrupt"] {
         let text = probe("etcd", false) + &format!("quorate_etcd_{alarm}{{component=\"etcd\"}} 1\n");

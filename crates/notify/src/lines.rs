@@ -18,6 +18,7 @@ pub enum Section {
     HostFault,
     Cause,
     Outage,
+    /// Also the loss of a component that clients do not need. Omitted during an outage.
     Redundancy,
     /// Neither a cause nor an impact, such as a host in maintenance.
     Remark,
@@ -90,6 +91,10 @@ fn first_step(cause: &Note) -> Option<Note> {
         "event-disk-full" => "event-step-disk",
         "event-network" => "event-step-network",
         "event-failed" => "event-step-logs",
+        "event-stopped" => {
+            let (_, service) = cause.args.get("component")?.split_once('/')?;
+            return Some(Note::new("event-step-start").with("service", service));
+        }
         _ => return None,
     };
     let mut step = Note { args: cause.args.clone(), ..Note::new(code) };

@@ -65,7 +65,7 @@ pub struct Instance {
     pub restarts: Option<u32>,
     /// Whether the host is in maintenance. A drained host is not.
     pub maintenance: bool,
-    /// Whether `service stop` keeps it stopped.
+    /// Whether `service stop` is known to keep it stopped. That is not known of an instance whose `state` is unknown.
     pub stopped: bool,
     /// Why the instance is unhealthy, or else a note that its singleton has no active instance.
     pub note: Option<Note>,

@@ -125,8 +125,9 @@ fn is_rolling_change(
     }
     let triggers = resource.triggers();
     // Settings that prevent a start must not be left on the other hosts until their next reboot. A server that is down
-    // gets them immediately, because they may repair it.
+    // gets them immediately, because they may repair it, and so does one that is to stay stopped.
     let is_running = |unit: &Resource| match difference_of(unit) {
+        _ if matches!(unit, Resource::Unit { active: false, .. }) => false,
         Some(Difference::None | Difference::Left(_)) => true,
         Some(Difference::Differs(changes)) => changes.iter().all(|change| change.aspect != "active"),
         _ => false,

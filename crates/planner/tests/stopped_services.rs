@@ -10,7 +10,7 @@ use planner::instances::{Instance, UnitState, UnitStatus, instances, lease_query
 use planner::start_stop::{self, Observed, Waves};
 use wire::{Fact, FactQuery, Facts, Note, Resource, code};
 
-use crate::common::healthy_reports;
+use crate::common::{World, edited, healthy_reports};
 
 const FILE: &str = "\
 apiVersion: quorate.dev/v1alpha1
@@ -136,6 +136,17 @@ fn apply_preserves_a_stop_and_extends_it_to_new_hosts() {
         assert_eq!(Vec::from_iter(running).join(" "), expected, "{case}");
         assert_eq!(planner::leftovers::leftovers(&parts, &facts), BTreeMap::new(), "{case}");
     }
+}
+
+#[test]
+fn a_change_to_a_stopped_service_is_installed_without_a_restart() {
+    let mut world = World::new(model::parse(FILE).unwrap(), true);
+    let marker = stopped_service::marker(&world.cluster.services[0]).key();
+    world.facts.values_mut().for_each(|facts| facts.owned.push(marker.clone()));
+    let spec = format!("file:{}", wire::service::spec_file("app").display());
+    let plan = world.with_difference("a", &spec, edited()).plan();
+    // A run step would apply only the files of the units that it restarts.
+    assert_eq!(Vec::from_iter(plan.steps.iter().map(|step| step.id.as_str())), ["service/a/configure"]);
 }
 
 #[test]

@@ -60,6 +60,9 @@ pub struct Alert {
     /// PromQL conditions under which a dependency has no redundancy. Any missing member then fires the alert.
     #[serde(skip)]
     dependencies: Vec<String>,
+    /// The hosts whose loss alone fires the alert, unless it is a `Lost` alert.
+    #[serde(skip)]
+    pub(crate) fired_by_loss_of: Vec<HostName>,
     /// The other components that every use of this one also needs.
     #[serde(skip)]
     pub needs: BTreeSet<String>,
@@ -289,15 +292,18 @@ pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
 /// As in `status`, a service tolerates no more failures than the components that it depends on.
 fn add_dependencies(alerts: &mut [Alert], scope: &Scope) {
     let service = scope.subject.id();
-    let without_margin = |alert: &Alert| {
-        let needed = required_members([&scope.rule], &alert.component, &alert.hosts)?;
-        Some(fewer_than(&alert.component, needed + 1))
-    };
-    let others = alerts.iter().filter(|alert| alert.level == Level::NoMargin && alert.component != service);
-    let dependencies: Vec<String> = others.filter_map(without_margin).collect();
+    let (mut dependencies, mut fragile) = (Vec::new(), BTreeSet::new());
+    for other in alerts.iter().filter(|alert| alert.level == Level::NoMargin && alert.component != service) {
+        let Some(needed) = required_members([&scope.rule], &other.component, &other.hosts) else { continue };
+        dependencies.push(fewer_than(&other.component, needed + 1));
+        if needed + 1 >= other.total {
+            fragile.extend(other.hosts.iter().cloned());
+        }
+    }
     let own = alerts.iter_mut().find(|a| a.component == service && a.level == Level::NoMargin && a.below < a.total);
     if let Some(alert) = own {
         alert.dependencies = dependencies;
+        alert.fired_by_loss_of = alert.hosts.iter().filter(|host| fragile.contains(*host)).cloned().collect();
     }
 }
 
@@ -329,6 +335,7 @@ fn part_alerts(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (Str
             hosts: hosts.clone(),
             serving,
             dependencies: vec![],
+            fired_by_loss_of: if level != Level::Lost && below == total { hosts.clone() } else { vec![] },
             needs: BTreeSet::new(),
         }
     };

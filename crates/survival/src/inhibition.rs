@@ -82,8 +82,7 @@ pub fn inhibitions(cluster: &Cluster) -> Vec<Inhibition> {
 
 /// An unreachable host explains the alerts that the loss of one member causes.
 fn unreachable_host_rules(members: &[Alert], readings: &[ReadingAlert]) -> Vec<Inhibition> {
-    let after_one_loss = members.iter().filter(|alert| alert.level != Level::Lost && alert.below == alert.total);
-    let of_members = after_one_loss.map(|alert| (&alert.hosts, alert.name()));
+    let of_members = members.iter().map(|alert| (&alert.fired_by_loss_of, alert.name()));
     let of_readings = readings.iter().map(|alert| (&alert.members, alert.name()));
     let mut by_hosts: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
     for (hosts, name) in of_members.chain(of_readings).filter(|(hosts, _)| !hosts.is_empty()) {
@@ -101,9 +100,15 @@ fn unreachable_host_rules(members: &[Alert], readings: &[ReadingAlert]) -> Vec<I
 mod tests {
     use super::*;
 
+    const SERVICES: &str = "  services:
+    - { name: shop, role: control, run: { unit: a, env: { DB: '{{ database.platform.url }}' } }, health: { command: [/a] } }
+    - { name: plain, role: control, run: { unit: b }, health: { command: [/b] } }
+";
+
     /// The alerts that no other inhibits. Each is `NAME` or `NAME:HOST`, without the `Quorate` prefix.
     fn remaining(alerts: &str) -> String {
-        let rules = inhibitions(&model::parse(include_str!("../../../examples/replication.yaml")).unwrap());
+        let file = format!("{}{SERVICES}", include_str!("../../../examples/replication.yaml"));
+        let rules = inhibitions(&model::parse(&file).unwrap());
         let parse = |alert: &'_ str| {
             let (name, host) = alert.split_once(':').unwrap_or((alert, ""));
             (format!("Quorate{name}"), host.to_owned())
@@ -124,6 +129,10 @@ mod tests {
         let one_host = "HostUnreachable:node1 EtcdNoMargin ReplicationNoMargin ReplicationUnwatched GatewayReduced";
         for (alerts, expected) in [
             (one_host.to_owned(), "HostUnreachable:node1"),
+            (
+                format!("{one_host} Service_shop_NoMargin Service_plain_NoMargin"),
+                "HostUnreachable:node1 Service_plain_NoMargin",
+            ),
             (format!("{one_host} GatewayNoMargin"), "HostUnreachable:node1 GatewayNoMargin"),
             (
                 format!("{one_host} EtcdLost ReplicationLost ReplicationNoPrimary GatewayNoMargin VipUnreached"),

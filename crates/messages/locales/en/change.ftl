@@ -81,7 +81,7 @@ note-node-remove-lost = { $hosts } will be treated as permanently lost. Wipe it 
 note-node-successor = Then { $host } ({ $address }) will join.
 note-node-successor-first = { $host } ({ $address }) will join first, then { $former } will be removed.
 note-node-backup = Backups have moved to another host. Creating the first backup there.
-note-node-no-backup = the hosts were removed, but { $to } has no backup yet. Fix the error above, then take each configured kind of backup: `quorate db backup` (database), `quorate storage backup` (shared storage), `quorate snapshot take` (etcd). { $stays ->
+note-node-no-backup = the hosts were removed, but { $to } has no backup yet. Fix the error above, then take each configured kind of backup: `quorate backup create db` (database), `quorate backup create files` (shared storage), `quorate backup create etcd` (etcd). { $stays ->
         [lost] Earlier backups were lost with { $from }, unless { $path } was on remote storage
        *[other] Earlier backups are still in { $path } on { $from }
     }

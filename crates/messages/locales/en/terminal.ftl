@@ -44,6 +44,7 @@ note-handover-not-written = cannot write { $path }: { $error }. Choose another d
 
 cluster-from-variable = Using cluster { $cluster } ({ $path }, from QUORATE_FILE)
 file-from-variable = Using { $path }, from QUORATE_FILE
+note-file-misplaced = { $file } looks like a cluster file, but is in the place of another argument. Name it with --file, directly after `quorate`
 note-file-named-twice = the command line names two cluster files: { $first } and { $second }. Name only one, with --file
 note-file-option-unused = --file does not apply to this command line. Remove it, or see the command's --help
 note-usage = { $problem }

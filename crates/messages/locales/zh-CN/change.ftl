@@ -78,7 +78,7 @@ note-node-remove-lost = { $hosts } 将被视为永久丢失。再次开机前请
 note-node-successor = 随后 { $host }（{ $address }）加入。
 note-node-successor-first = { $host }（{ $address }）先加入，然后移除 { $former }。
 note-node-backup = 备份现在改在另一台主机上进行，因此先在那里做第一次备份。
-note-node-no-backup = 主机已移除，但 { $to } 上还没有备份。请处理上面的问题，然后创建已配置的每一类备份：`quorate db backup`（数据库）、`quorate storage backup`（共享存储）、`quorate snapshot take`（etcd）。{ $stays ->
+note-node-no-backup = 主机已移除，但 { $to } 上还没有备份。请处理上面的问题，然后创建已配置的每一类备份：`quorate backup create db`（数据库）、`quorate backup create files`（共享存储）、`quorate backup create etcd`（etcd）。{ $stays ->
         [lost] 以前的备份已随 { $from } 丢失，除非 { $path } 位于远程存储上
        *[other] 以前的备份仍在 { $from } 的 { $path } 中
     }

@@ -44,6 +44,7 @@ note-handover-not-written = 无法写入 { $path }：{ $error }；请用 --outpu
 
 cluster-from-variable = 使用集群 { $cluster }（{ $path }，来自 QUORATE_FILE）
 file-from-variable = 使用 { $path }（来自 QUORATE_FILE）
+note-file-misplaced = { $file } 像是集群文件，但它位于另一个参数的位置。请紧接在 `quorate` 之后用 --file 指定它
 note-file-named-twice = 命令行指定了两个集群文件：{ $first } 和 { $second }。请只用 --file 指定一个
 note-file-option-unused = --file 不适用于此命令行。请删去它，或查看该命令的 --help
 note-usage = { $problem }

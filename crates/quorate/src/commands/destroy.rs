@@ -61,7 +61,7 @@ fn to_json(results: &UninstallResults) -> serde_json::Value {
 pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // In other commands `--yes` takes no value. Cluster names contain no dot, so this is a file name.
     if let Some(file) = args.yes.as_ref().filter(|given| given.contains('.')) {
-        return Err(Failure::input(Note::new("destroy-yes-file").with("file", file)));
+        return Err(Failure::input(Note::new("destroy-yes-file").with("file", report::shell::quote(file))));
     }
     let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
     let name = &file.cluster.name;

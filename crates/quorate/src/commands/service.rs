@@ -147,7 +147,8 @@ async fn start(args: &SwitchArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     } else {
         render::instances::show(&done.instances, texts);
     }
-    println!("{}", summary("service-start-done", &done, texts));
+    let is_partial = done.instances.iter().any(|instance| instance.state == planner::instances::UnitState::Unknown);
+    println!("{}", summary(if is_partial { "service-start-partial" } else { "service-start-done" }, &done, texts));
     Ok(ExitCode::from(if ops::service::are_healthy(&done.instances) { exit::DONE } else { exit::DEGRADED }))
 }
 

@@ -3,6 +3,8 @@
 //! A command only declares an argument `file` with a default. This module adds the option, and makes the selected file
 //! that argument's default. Commands on hosts have no such argument, so the variable cannot affect them.
 
+use std::ffi::OsStr;
+use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use clap::parser::ValueSource;
@@ -30,7 +32,13 @@ pub struct Selection {
 
 /// The value of `QUORATE_FILE`, unless it is empty.
 pub fn variable() -> Option<PathBuf> {
-    std::env::var_os("QUORATE_FILE").filter(|value| !value.is_empty()).map(PathBuf::from)
+    std::env::var_os("QUORATE_FILE").and_then(|value| path_in_variable(&value))
+}
+
+/// An environment file with Windows line ends leaves a carriage return in the value.
+fn path_in_variable(value: &OsStr) -> Option<PathBuf> {
+    let path = value.as_bytes().strip_suffix(b"\r").unwrap_or(value.as_bytes());
+    (!path.is_empty()).then(|| OsStr::from_bytes(path).into())
 }
 
 fn is_file_argument(argument: &Arg) -> bool {
@@ -65,7 +73,11 @@ pub fn with_default(command: Command, path: &Path) -> Command {
 }
 
 /// The cluster file of a command line; `None` if the command takes none.
-pub fn select(matches: &ArgMatches, variable: Option<PathBuf>) -> Result<Option<Selection>, Note> {
+pub fn select(
+    definition: &Command,
+    matches: &ArgMatches,
+    variable: Option<PathBuf>,
+) -> Result<Option<Selection>, Note> {
     let path = |matches: &ArgMatches, id| matches.try_get_one::<PathBuf>(id).ok().flatten().cloned();
     let options: Vec<_> = super::levels(matches).filter_map(|level| path(level, OPTION)).collect();
     let command = super::levels(matches).last().unwrap_or(matches);
@@ -74,6 +86,9 @@ pub fn select(matches: &ArgMatches, variable: Option<PathBuf>) -> Result<Option<
     };
     let is_given = command.value_source(ARGUMENT) == Some(ValueSource::CommandLine);
     let given = if is_given { Some(argument.clone()) } else { in_place_of_optional_argument(matches) };
+    if let Some(file) = misplaced_file(definition, matches, given.as_deref()) {
+        return Err(Note::new("file-misplaced").with("file", file));
+    }
     let mut named = given.iter().chain(&options);
     if let Some(first) = named.next()
         && let Some(second) = named.find(|it| std::path::absolute(it).ok() != std::path::absolute(first).ok())
@@ -87,6 +102,26 @@ pub fn select(matches: &ArgMatches, variable: Option<PathBuf>) -> Result<Option<
         (None, None, None) => (argument, Origin::Argument),
     };
     Ok(Some(Selection { path, origin }))
+}
+
+/// A YAML file in the place of a name, other than the `selected` one. The command would run on another cluster.
+fn misplaced_file<'m>(definition: &Command, matches: &'m ArgMatches, selected: Option<&Path>) -> Option<&'m String> {
+    if let Some((name, inner)) = matches.subcommand() {
+        return misplaced_file(definition.find_subcommand(name)?, inner, selected);
+    }
+    let names = |argument: &Arg| {
+        let values = matches.try_get_many::<String>(argument.get_id().as_str()).ok().flatten();
+        let values: Vec<_> = values.into_iter().flatten().collect();
+        // A remote command may have any arguments, but does not start with an option.
+        let is_command = argument.is_trailing_var_arg_set() && values.first().is_some_and(|it| !it.starts_with('-'));
+        values.into_iter().take(if is_command { 1 } else { usize::MAX })
+    };
+    let is_file = |it: &&String| has_extension(it, &["yaml", "yml"]) && !it.contains(' ');
+    definition.get_positionals().flat_map(names).filter(is_file).find(|it| selected != Some(Path::new(it)))
+}
+
+fn has_extension(arg: &str, extensions: &[&str]) -> bool {
+    Path::new(arg).extension().is_some_and(|it| extensions.iter().any(|extension| it.eq_ignore_ascii_case(extension)))
 }
 
 /// Where the positional argument before the cluster file is optional or a list, clap assigns the file to that argument.
@@ -107,8 +142,7 @@ fn in_place_of_optional_argument(matches: &ArgMatches) -> Option<PathBuf> {
 
 /// A file named like a component needs `./`.
 pub fn is_path_of_logs(arg: &str) -> bool {
-    let is_yaml =
-        Path::new(arg).extension().is_some_and(|it| ["yaml", "yml", "json"].iter().any(|extension| it == *extension));
+    let is_yaml = has_extension(arg, &["yaml", "yml", "json"]);
     is_yaml || arg == "-" || arg.starts_with('.') || (arg.contains('/') && !arg.starts_with("service/"))
 }
 
@@ -158,19 +192,32 @@ mod tests {
     }
 
     #[test]
-    fn two_different_files_and_an_unused_file_are_refused() {
+    fn a_second_misplaced_or_unused_file_is_refused() {
         for (line, code) in [
             ("status -f a.yaml b.yaml", "file-named-twice"),
             ("-f a.yaml status -f b.yaml", "file-named-twice"),
             ("-f a.yaml exec -f b.yaml node1", "file-named-twice"),
             ("logs b.yaml --file a.yaml", "file-named-twice"),
             ("service stop web b.yaml -f a.yaml", "file-named-twice"),
+            ("backup restore etcd a.yaml --yes", "file-misplaced"),
+            ("backup verify db A.YML", "file-misplaced"),
+            ("service restart a.yaml", "file-misplaced"),
+            ("service stop a.yaml web", "file-misplaced"),
+            ("service stop web a.yaml b.yaml", "file-misplaced"),
+            ("logs a.yaml -f b.yaml", "file-misplaced"),
+            ("exec node1 a.yaml -- hostname", "file-misplaced"),
+            ("exec node1 -it -f a.yaml -- hostname", "file-misplaced"),
             ("-f a.yaml init", "file-option-unused"),
             ("-f a.yaml lab up 3", "file-option-unused"),
             ("-f a.yaml backup take", "file-option-unused"),
         ] {
             assert_eq!(resolve_line(line, None).err().as_deref(), Some(code), "{line}");
         }
+    }
+
+    #[test]
+    fn the_variable_may_have_a_windows_line_end() {
+        assert_eq!(["a.yaml\r", "\r", ""].map(|it| path_in_variable(it.as_ref())), [Some("a.yaml".into()), None, None]);
     }
 
     #[test]

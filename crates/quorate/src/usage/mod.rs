@@ -77,7 +77,10 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
             print!("{}", error.render().ansi());
             return Err(ExitCode::SUCCESS);
         }
-        Err(_) => args.iter().take_while(|arg| *arg != "--").any(|arg| arg == "--json"),
+        Err(_) => args
+            .iter()
+            .take_while(|arg| *arg != "--")
+            .any(|arg| arg.to_string_lossy().split('=').next() == Some("--json")),
     };
     if is_json {
         output::reserve_for_json();
@@ -99,9 +102,9 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
 }
 
 /// `variable` is the value of `QUORATE_FILE`.
-fn resolve(command: Command, args: &[OsString], variable: Option<PathBuf>) -> Result<Invocation, UsageError> {
-    let mut matches = command.try_get_matches_from(args).map_err(UsageError::Syntax)?;
-    let file = cluster_file::select(&matches, variable).map_err(UsageError::ClusterFile)?;
+fn resolve(mut command: Command, args: &[OsString], variable: Option<PathBuf>) -> Result<Invocation, UsageError> {
+    let mut matches = command.try_get_matches_from_mut(args).map_err(UsageError::Syntax)?;
+    let file = cluster_file::select(&command, &matches, variable).map_err(UsageError::ClusterFile)?;
     if let Some(file) = file.as_ref().filter(|file| file.origin != Origin::Argument) {
         let command = cluster_file::with_default(definition(), &file.path);
         matches = command.try_get_matches_from(args).map_err(UsageError::Syntax)?;

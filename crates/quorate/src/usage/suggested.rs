@@ -40,8 +40,9 @@ fn append_file(text: &str, option: &str) -> String {
 
 /// Whether the command would take its cluster file from the environment.
 fn takes_file(args: &str) -> bool {
-    let Ok(matches) = super::definition().try_get_matches_from(words(&format!("quorate {args}"))) else { return false };
-    let selection = cluster_file::select(&matches, Some(PLACEHOLDER.into()));
+    let mut definition = super::definition();
+    let Ok(matches) = definition.try_get_matches_from_mut(words(&format!("quorate {args}"))) else { return false };
+    let selection = cluster_file::select(&definition, &matches, Some(PLACEHOLDER.into()));
     selection.is_ok_and(|file| file.is_some_and(|file| file.path == Path::new(PLACEHOLDER)))
 }
 

@@ -21,7 +21,7 @@ macro_rules! sources {
 
 static CATALOGUE: LazyLock<BTreeMap<&str, Pattern<&str>>> = LazyLock::new(|| {
     let own = sources!("backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics" "drill" "engines" "firewall"
-        "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore" "survive"
+        "history" "incident" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore" "survive"
         "terminal" "typed" "database-tls" "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
     let sources = own.into_iter().chain(components::messages().map(|words| words.english));
     sources

@@ -73,6 +73,8 @@ pub(super) struct Cause<'h> {
     /// The findings that describe the cause and its remedy.
     pub findings: Vec<Finding<'h>>,
     pub symptoms: Vec<Finding<'h>>,
+    /// For unreachable hosts: whether an outage is due to them, rather than to another cause.
+    pub explains_outage: bool,
 }
 
 impl Cause<'_> {
@@ -118,6 +120,8 @@ pub(super) fn find<'h>(cluster: &Cluster, health: &'h Health) -> Vec<Cause<'h>> 
         (finding.component.is_none(), !finding.component.is_some_and(is_foundation), effect)
     });
     findings.into_iter().for_each(|finding| search.add(finding));
+    let explains_outage = health.state == State::Lost && search.absent_hosts_explain_outage();
+    search.causes.iter_mut().for_each(|it| it.explains_outage = explains_outage && it.kind == Kind::Unreachable);
     search.causes.retain(|cause| cause.kind != Kind::Maintenance);
     search.causes.sort_by_key(|cause| cause.kind);
     search.causes
@@ -163,7 +167,8 @@ impl<'h> Search<'h> {
     fn cause(&mut self, kind: Kind, component: Option<&'h str>) -> &mut Cause<'h> {
         let is_same = |it: &Cause<'_>| (it.kind, it.component) == (kind, component) && kind != Kind::Capability;
         let index = self.causes.iter().position(is_same).unwrap_or_else(|| {
-            self.causes.push(Cause { kind, hosts: BTreeSet::new(), component, findings: vec![], symptoms: vec![] });
+            let (hosts, findings, symptoms) = Default::default();
+            self.causes.push(Cause { kind, hosts, component, findings, symptoms, explains_outage: false });
             self.causes.len() - 1
         });
         &mut self.causes[index]
@@ -292,6 +297,19 @@ impl<'h> Search<'h> {
                 reporting.filter_map(|(subject, _)| self.scope(&subject)).collect()
             }
         }
+    }
+
+    /// False if other causes account for every outage, so that the return of the absent hosts would end none.
+    fn absent_hosts_explain_outage(&self) -> bool {
+        let is_present = |_: &str, host: &HostName| {
+            !self.causes.iter().any(|it| it.kind.is_absent_host() && it.hosts.contains(host))
+        };
+        let has_other_cause = |scope: &Scope| {
+            scope.rule.holds(Losses::AtOnce, &is_present)
+                && self.causes.iter().any(|it| !it.kind.is_absent_host() && it.affects(scope))
+        };
+        let mut lost = subjects(self.health).filter(|(_, row)| row.state == State::Lost).peekable();
+        lost.peek().is_none() || lost.any(|(subject, _)| !self.scope(&subject).is_some_and(has_other_cause))
     }
 
     /// Whether a scope is down, and the known failures suffice for that without those of `except`.

@@ -25,6 +25,9 @@ pub(super) enum Effect {
 /// `Some` for the findings with which healthy members and capabilities report a failure elsewhere.
 pub(super) fn effect(note: &Note) -> Option<Effect> {
     Some(match note.code.as_str() {
+        "fence-fails" if note.args.get("error").is_some_and(|error| error.contains("etcd")) => {
+            Effect::Of(Capability::Coordination)
+        }
         "etcd-no-leader"
         | "etcd-no-quorum"
         | "replication-no-etcd"

@@ -106,7 +106,7 @@ impl Cause {
         };
         let first_step = match cause.kind {
             Kind::Unreachable if is_unknown(health) => Some("advice-check-connection"),
-            Kind::Unreachable if health.state == State::Lost => Some("advice-bring-back-outage"),
+            Kind::Unreachable if cause.explains_outage => Some("advice-bring-back-outage"),
             Kind::Unreachable => Some("advice-bring-back"),
             _ => None,
         };
@@ -167,10 +167,19 @@ fn impact(health: &Health) -> Note {
     if is_unknown(health) {
         return Note::new("impact-unknown");
     }
-    affected("impact-outage", |row| row.state == State::Lost)
+    if health.state == State::Lost {
         // The platform's checks can find an outage of a capability that has no row.
-        .or_else(|| (health.state == State::Lost).then(|| Note::new("impact-platform")))
-        .or_else(|| affected("impact-fragile", |row| row.margin == Some(0) && row.full_margin > row.margin))
+        return affected("impact-outage", |row| row.state == State::Lost)
+            .unwrap_or_else(|| Note::new("impact-platform"));
+    }
+    let impact = affected("impact-fragile", |row| row.margin == Some(0) && row.full_margin > row.margin)
         .or_else(|| affected("impact-degraded", |row| row.state == State::Degraded))
-        .unwrap_or_else(|| Note::new("impact-none"))
+        .unwrap_or_else(|| Note::new("impact-none"));
+    // No capability shows the loss of a component that clients do not need, such as the backups.
+    let stopped = health.components.iter().filter(|it| it.total > 0 && it.failed.len() == it.total);
+    let stopped: Vec<_> = stopped.map(|it| it.component.as_str()).collect();
+    if stopped.is_empty() {
+        return impact;
+    }
+    Note::new("impact-stopped").with_note("impact", &impact).with("componentList", stopped.join(", "))
 }

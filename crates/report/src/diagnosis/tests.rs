@@ -20,6 +20,10 @@ const WITHOUT_QUORUM: &str = "node1 dead, node2 dead, node3 etcd etcd-no-leader,
 /// code that ends in `?` is the warning of a probe that passes.
 fn diagnose(faults: &str, language: &str) -> Diagnosis {
     let file = format!("{}{SERVICES}", include_str!("../../../../examples/replication.yaml"));
+    let file = file
+        .replace("  endpoints:\n", "  endpoints:\n    - { name: database-read, vip: 10.88.0.102, ports: [3308] }\n");
+    let file =
+        file.replace("    schemas:", "    backup: { to: { directory: { host: node2, path: /backup } } }\n    schemas:");
     let cluster = model::parse(&file).unwrap();
     let holder = if faults.contains("node3 dead") { "node2" } else { "node3" };
     let passing = |host: &model::Host| {
@@ -102,6 +106,7 @@ fn commands_that_discard_data_are_not_among_the_actions() {
     for (faults, impact, action, last_resort) in [
         ("node1 dead", "impact-fragile", "advice-bring-back", &["advice-replace"][..]),
         (WITHOUT_QUORUM, "impact-outage", "advice-bring-back-outage", &["advice-last-resort"]),
+        ("node2 dead", "impact-stopped", "advice-bring-back", &["advice-replace"]),
         ("node1 dead, node2 dead, node3 dead", "impact-unknown", "advice-check-connection", &[]),
     ] {
         let diagnosis = diagnose(faults, "en");
@@ -110,6 +115,13 @@ fn commands_that_discard_data_are_not_among_the_actions() {
         assert_eq!(codes(&diagnosis.causes[0].actions), [action]);
         assert_eq!(codes(&diagnosis.last_resort), last_resort);
     }
+}
+
+#[test]
+fn a_dead_host_is_not_blamed_for_the_outage_of_a_stopped_service() {
+    let diagnosis = diagnose("node1 dead, node2 service/web service-stopped, node3 service/web service-stopped", "en");
+    let steps: Vec<_> = diagnosis.causes.iter().map(|cause| cause.actions[0].note.code.as_str()).collect();
+    assert_eq!(steps, ["advice-bring-back", "service-stopped"]);
 }
 
 #[test]

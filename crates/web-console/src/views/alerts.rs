@@ -9,7 +9,7 @@ use messages::Texts;
 use model::{Cluster, HostName};
 use notify::promql::{self, INSTANCE, Labels, Metrics};
 use notify::rules::{HoldTimers, Rule, RuleSet};
-use survival::alerts::{Alert, Level};
+use survival::alerts::{Alert, HOST_UNREACHABLE_ALERT, Level};
 use survival::inhibition::{Firing, inhibitions, inhibitor};
 use tokio::sync::watch;
 
@@ -229,6 +229,8 @@ pub(super) fn view(cluster: &Cluster, evaluation: Option<&Evaluation>, texts: &T
         }
     };
     let mut alerts: Vec<_> = Rule::all(cluster).map(alert).collect();
-    alerts.sort_by_key(|alert| (alert.state as u8, Reverse(alert.severity as u8)));
+    // An unreachable host precedes the outages that it causes.
+    let is_root_cause = |alert: &AlertView| alert.name == HOST_UNREACHABLE_ALERT && !alert.hosts.is_empty();
+    alerts.sort_by_key(|alert| (alert.state as u8, !is_root_cause(alert), Reverse(alert.severity as u8)));
     AlertsView { alerts, age_ms: evaluation.map(|evaluation| millis(evaluation.age())) }
 }

@@ -40,8 +40,12 @@ impl Site {
         site
     }
 
+    /// An event is delivered again, with the same ID, if its sender is killed just after sending it.
     fn events(&self) -> Vec<Value> {
-        self.hook.received().iter().map(|body| serde_json::from_str(body).unwrap()).collect()
+        let mut events: Vec<Value> =
+            self.hook.received().iter().map(|body| serde_json::from_str(body).unwrap()).collect();
+        events.dedup_by(|a, b| a["id"] == b["id"]);
+        events
     }
 
     fn await_all_clear(&self) {
@@ -79,7 +83,7 @@ impl Site {
 #[test]
 fn one_and_two_dead_hosts_are_the_only_cause() {
     let mut site = Site::deployed("incident-hosts");
-    let unreachable = |hosts| msg!("note-event-silent", hosts = hosts);
+    let unreachable = |hosts: &str| msg!("note-event-silent", hosts = hosts);
     site.check("one dead host", json!(["unreachable", ["node1"]]), unreachable("node1"), |demo| {
         demo.lab.kill("node1").unwrap();
     });

@@ -46,16 +46,19 @@ fn stopped_services_stay_stopped_until_they_are_started() {
     demo.lab.kill("node1").unwrap();
     let refused = demo.run(&["service", "stop", "web", "--yes"]).expect(1);
     assert!(refused.stderr.says(msg!("note-service-stop-unreachable", host = "node1")), "{refused:?}");
+    assert!(!refused.stderr.contains("{$"), "{refused:?}");
     demo.lab.start("node1").unwrap();
     demo.sh("node1", "systemctl start quorate-service-web quorate-keeper-store");
     demo.edit("V: one", "V: two");
     demo.edit("web\n      hosts: [node1, node2]", "web\n      hosts: [node1, node2, node3]");
     assert!(demo.apply().expect(4).stdout.says(msg!("note-plan-service-stopped", service = "web")));
+    demo.assert_plan_is_empty();
     demo.run(&["service", "stop", "web,store", "--yes"]).expect(0);
     assert_eq!(starts(&demo), before);
 
     demo.run(&["service", "start", "web", "store", "--yes"]).expect(0);
     assert_eq!(http_request(&address, "GET /", "Host: any").0, 200);
+    demo.sh("node1", "grep -qz ^V=two /proc/$(systemctl show -p MainPID --value quorate-service-web)/environ");
     let started = starts(&demo);
     demo.run(&["service", "start", "web", "store", "--yes"]).expect(0);
     assert_eq!(starts(&demo), started);
