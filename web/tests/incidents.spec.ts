@@ -60,6 +60,9 @@ for (const incident of INCIDENTS) {
     await navigate(page, '/alerts');
     await expect(page.locator('li[data-alert]').first()).toBeVisible();
     await screenshot(page, `incident.${incident.name.replaceAll(' ', '-')}.alerts`, false);
+    if (incident.kind === 'unreachable') {
+      await expect(page.locator('li[data-alert]').first()).toHaveAttribute('data-alert', 'QuorateHostUnreachable');
+    }
     if (showsEvidence) await followIncidentToEvidence(page, 'node3');
     await page.close();
 

@@ -10,7 +10,7 @@ use net::http::GetRequest;
 use net::probes::ProbeResult;
 use nix::sys::socket::{getsockopt, setsockopt, sockopt};
 use wire::AGENT_PORT;
-use wire::network::{BRICK, NetworkReport, ROUTE};
+use wire::network::{BRICK, NetworkReport, PathState, ROUTE, UNREACHABLE_PEERS};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
 /// Several parallel requests, because one that loses a packet rarely completes within [`REQUEST_TIMEOUT`], and storage
@@ -68,7 +68,11 @@ fn report_on_behalf_of(host: &str, reports: impl IntoIterator<Item = NetworkRepo
 
 /// Always passes, because an impaired host still counts towards quorums. Another probe reports an unresponsive agent.
 pub fn probe() -> ProbeResult {
-    ProbeResult { note: local_report().and_then(|report| report.warning()), ..ProbeResult::passed() }
+    let Some(report) = local_report() else { return ProbeResult::passed() };
+    let unreachable = report.paths.iter().filter(|(_, path)| **path == PathState::Unreachable);
+    let unreachable: Vec<_> = unreachable.map(|(peer, _)| peer.as_str()).collect();
+    let result = ProbeResult { note: report.warning(), ..ProbeResult::passed() };
+    if unreachable.is_empty() { result } else { result.with_reading(UNREACHABLE_PEERS, unreachable.join(" ")) }
 }
 
 /// Sends a request of exactly one full-size segment to an agent, and returns whether it was dropped.

@@ -239,9 +239,10 @@ impl Round<'_> {
         };
         // The members of a group without a quorum all fail, although nothing is wrong with them.
         let lacks_quorum = alert.is_stateful() && alert.outage && alert.total - unreachable.len() < alert.below;
-        let is_explained = |host: &HostName| {
-            lacks_data || lacks_quorum || (alert.is_stateful() && self.faulty_hosts.contains(host.as_str()))
-        };
+        // A faulty host loses its copies of the data, and yields its virtual IPs.
+        let follows_host = alert.is_stateful() || alert.component == components::VIP;
+        let is_explained =
+            |host: &HostName| lacks_data || lacks_quorum || (follows_host && self.faulty_hosts.contains(host.as_str()));
         let cause = |host: &&HostName| {
             let labels = [("component", alert.component.as_str()), (INSTANCE, host.as_str())];
             let code = match self.metrics.values("quorate_service_stopped", &labels).is_empty() {

@@ -124,6 +124,15 @@ fn a_full_disk_is_the_only_cause_of_its_failed_members() {
 }
 
 #[test]
+fn a_host_that_yields_its_virtual_ips_has_one_cause() {
+    let impaired = probe("vip", false) + "quorate_network_impaired 1\n";
+    assert_eq!(
+        lines(&evaluate(&cluster(""), &["", "", &impaired])),
+        ["event-network hosts=node3", "event-reduced componentList=vip", "event-step-network hosts=node3"]
+    );
+}
+
+#[test]
 fn a_service_is_a_cause_only_if_its_database_works() {
     let cluster = cluster(
         "  services: [{ name: web, role: control, run: { command: [/bin/web], env: { DB: '{{ database.platform.url }}' } } }]\n",

@@ -99,6 +99,9 @@ pub struct HostHealth {
     /// Its active roles, such as `vip-platform` or `writer`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
+    /// The hosts that neither reach this one nor are reached by it, although both respond to the operator.
+    #[serde(skip)]
+    pub cut_off_from: BTreeSet<HostName>,
     pub notes: Vec<Note>,
 }
 
@@ -428,8 +431,16 @@ fn host_health(seen: ClusterReports<'_>, host: &model::Host, component_notes: Ve
         reached,
         state,
         leads: seen.reports.get(&host.name).map(|reports| held_roles(reports)).unwrap_or_default(),
+        cut_off_from: unreachable_peers(seen, &host.name)
+            .filter(|peer| unreachable_peers(seen, peer).any(|it| it == host.name))
+            .collect(),
         notes,
     }
+}
+
+fn unreachable_peers<'r>(seen: ClusterReports<'r>, host: &HostName) -> impl Iterator<Item = HostName> + use<'r> {
+    let reports = seen.reports.get(host).into_iter().flatten();
+    reports.flat_map(|report| report.list(wire::network::UNREACHABLE_PEERS)).map(HostName::from)
 }
 
 /// A host's active roles as its agent reports them, and the virtual IPs that it holds.

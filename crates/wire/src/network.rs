@@ -10,6 +10,8 @@ use crate::note::Note;
 pub const ROUTE: &str = "/network";
 /// The name of the probe that reports an impairment.
 pub const PROBE: &str = "network";
+/// The probe's reading that lists the peers that this host cannot reach.
+pub const UNREACHABLE_PEERS: &str = "unreachablePeers";
 /// The entry of [`NetworkReport::fit`] for a serving GlusterFS brick.
 pub const BRICK: &str = "brick";
 

@@ -72,6 +72,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/connection": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The addresses and accounts of the applied cluster. */
+        get: operations["connection_details"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/connection/password": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reads one of the passwords that the connection details refer to. */
+        post: operations["reveal_password"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/connection/root-ca": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The root CA certificate, from the control hosts: this machine's copy may be missing or outdated. */
+        get: operations["root_ca"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/file": {
         parameters: {
             query?: never;
@@ -99,6 +150,23 @@ export interface paths {
         };
         /** The timeline and its incidents, latest first. */
         get: operations["read_history"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/hosts/{host}/resources": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A host's load, memory and disk use, or null if its agent has not reported them recently. */
+        get: operations["read_resources"];
         put?: never;
         post?: never;
         delete?: never;
@@ -261,6 +329,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/schema": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The JSON Schema of the cluster file, as `quorate schema` prints it, with translated descriptions. */
+        get: operations["schema"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/session": {
         parameters: {
             query?: never;
@@ -306,6 +391,23 @@ export interface paths {
         };
         /** The state of the cluster as server-sent events: on each change, and at least once a second. */
         get: operations["follow_status"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/support-bundle": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A redacted archive with the status, history and configuration, and the logs of a period. */
+        get: operations["read_support_bundle"];
         put?: never;
         post?: never;
         delete?: never;
@@ -379,6 +481,8 @@ export interface components {
         AlertState: "firing" | "pending" | "inactive";
         AlertView: {
             hosts: string[];
+            /** @description The active alert of which this one is a symptom. */
+            inhibitedBy?: string | null;
             name: string;
             /** @description The runbook's entry. Backticks mark commands. */
             runbook: string;
@@ -439,7 +543,11 @@ export interface components {
             /** @enum {string} */
             type: "message";
         } | {
-            remarks: components["schemas"]["Message"][];
+            diff: string;
+            /** @enum {string} */
+            type: "fileDiff";
+        } | {
+            remarks: components["schemas"]["PlanRemark"][];
             steps: components["schemas"]["StepView"][];
             /** @enum {string} */
             type: "plan";
@@ -460,6 +568,10 @@ export interface components {
             total?: number | null;
             /** @enum {string} */
             type: "transfer";
+        } | {
+            result: components["schemas"]["SearchView"];
+            /** @enum {string} */
+            type: "search";
         } | {
             files: components["schemas"]["HandoverFile"][];
             steps: components["schemas"]["Message"][];
@@ -497,6 +609,18 @@ export interface components {
             /** @description How many more hosts can fail. Absent if it is down or external. 4 means at least 4. */
             tolerance?: number | null;
         };
+        CauseView: {
+            /** @description Starts with the first step. */
+            actions: components["schemas"]["Message"][];
+            component?: components["schemas"]["Named"] | null;
+            hosts: string[];
+            /** @description As in `quorate status --json`, such as `unreachable`, `disk-full` or `failed`. */
+            kind: string;
+            /** @description The runbook's entry. Backticks mark commands. */
+            runbook?: string | null;
+            summary: string;
+            symptoms: components["schemas"]["Message"][];
+        };
         CertificateView: {
             /** Format: int64 */
             expiresMs: number;
@@ -517,18 +641,21 @@ export interface components {
             resource: string;
         };
         ClusterStatus: {
-            /** @description What to do, most urgent first. */
+            /** @description The caveats, actions and last resorts of `diagnosis` in one list, most urgent first. */
             advice: components["schemas"]["Message"][];
             afterStop?: components["schemas"]["AfterStop"] | null;
             capabilities: components["schemas"]["CapabilityStatus"][];
             components: components["schemas"]["ComponentStatus"][];
             database?: components["schemas"]["DatabaseStatus"] | null;
+            diagnosis: components["schemas"]["DiagnosisView"];
             endpoints: components["schemas"]["EndpointStatus"][];
             hosts: components["schemas"]["HostStatus"][];
             name: string;
             /** @description Remarks and unapplied changes. */
             remarks: components["schemas"]["Message"][];
             state: components["schemas"]["Condition"];
+            /** @description The rows of `quorate status`: one for each service, and one for the rest of each capability. */
+            subjects: components["schemas"]["CapabilityStatus"][];
         };
         /** @description The CLI command that is equivalent to an operation. */
         CommandLine: {
@@ -544,6 +671,23 @@ export interface components {
         };
         /** @enum {string} */
         Condition: "healthy" | "degraded" | "down";
+        /** @description Contains no secret. */
+        ConnectionDetails: {
+            consolePassword?: components["schemas"]["PasswordReference"] | null;
+            /** @description The addresses of the read-only console. */
+            consoleUrls: string[];
+            schemas: components["schemas"]["SchemaConnection"][];
+            services: components["schemas"]["ServiceUrls"][];
+        };
+        /** @description The connection strings have `PASSWORD` in place of the password. The command prompts for it. */
+        DatabaseAccess: {
+            command: string;
+            host: string;
+            jdbc: string;
+            /** Format: int32 */
+            port: number;
+            url: string;
+        };
         DatabaseMember: {
             host: string;
             /** Format: int64 */
@@ -557,6 +701,22 @@ export interface components {
             /** @description `galera`, `replication`, `single` or `external`. */
             mode: string;
             primary?: string | null;
+        };
+        /** @description What is wrong, its impact, and what to do. */
+        DiagnosisView: {
+            /** @description The most fundamental one comes first. */
+            causes: components["schemas"]["CauseView"][];
+            /** @description Reasons to distrust the rest. */
+            caveats: components["schemas"]["Message"][];
+            impact?: components["schemas"]["Message"] | null;
+            /** @description The remedies for hosts that never return. They discard data. */
+            lastResort: components["schemas"]["Message"][];
+            /** @description The manual's procedure for a lost quorum, if that is the last resort. */
+            procedure?: string | null;
+        };
+        DiskView: {
+            component?: components["schemas"]["Named"] | null;
+            usage: components["schemas"]["Usage"];
         };
         Draft: {
             text: string;
@@ -646,9 +806,13 @@ export interface components {
              * @description Absent while it lasts.
              */
             endedMs?: number | null;
+            /** @description The hosts that its events name. */
+            hosts: string[];
             /** Format: int64 */
             id: number;
             outages: components["schemas"]["OutageView"][];
+            /** @description It is ongoing, and some hosts' records could not be read. Its times may change when they return. */
+            partial: boolean;
             /** @description It began on a host in maintenance. */
             planned: boolean;
             /** Format: int64 */
@@ -694,6 +858,11 @@ export interface components {
             components: components["schemas"]["Named"][];
             /** @description Oldest first. */
             lines: components["schemas"]["LogLineView"][];
+            /**
+             * Format: int64
+             * @description Set if the search ran out of time: matches up to this time may be missing.
+             */
+            searchedSinceMs?: number | null;
             truncated: boolean;
             warnings: components["schemas"]["Message"][];
         };
@@ -769,9 +938,32 @@ export interface components {
             newName?: string | null;
             replace: boolean;
             schemas: string[];
+            /** @description Start those services again if the restore succeeds. */
+            startServices?: boolean;
+            /** @description The services to stop once the restore is checked and confirmed. */
+            stopServices?: string[];
+            /** @description Each as `SCHEMA.TABLE`. Not together with `schemas`. */
+            tables?: string[];
             /** @enum {string} */
             type: "restore";
             until?: string | null;
+        } | {
+            schema?: string | null;
+            table?: string | null;
+            /** @enum {string} */
+            type: "search";
+        } | {
+            services: string[];
+            /** @enum {string} */
+            type: "stopServices";
+        } | {
+            services: string[];
+            /** @enum {string} */
+            type: "startServices";
+        } | {
+            service: string;
+            /** @enum {string} */
+            type: "restartService";
         } | {
             expectLoss: boolean;
             faults: string[];
@@ -785,6 +977,8 @@ export interface components {
             hasBackups: boolean;
             hasPlatform: boolean;
             roles: string[];
+            /** @description The services that Quorate runs. */
+            services: components["schemas"]["ServiceChoice"][];
             /** @description Empty if the database has no switchover. */
             switchoverTargets: string[];
         };
@@ -797,6 +991,14 @@ export interface components {
             durationMs?: number | null;
             /** Format: int64 */
             startedMs: number;
+        };
+        PasswordReference: {
+            /** @description The command that prints the password. */
+            command: string;
+            name: string;
+        };
+        PlanRemark: components["schemas"]["Message"] & {
+            tone: components["schemas"]["Tone"];
         };
         PlannedEndpoint: {
             address: string;
@@ -835,6 +1037,26 @@ export interface components {
             kind: components["schemas"]["QuestionKind"];
             text: string;
         };
+        ResourcesView: {
+            /** Format: int32 */
+            cores: number;
+            disks: components["schemas"]["DiskView"][];
+            /** @description The load averages over 1, 5 and 15 minutes. */
+            load: number[];
+            memory?: components["schemas"]["Usage"] | null;
+        };
+        RevealPassword: {
+            /** @description The name in a `PasswordReference`. */
+            name: string;
+        };
+        /** @description Not `Debug`, so that it cannot be logged. */
+        RevealedPassword: {
+            password: string;
+        };
+        RootCertificates: {
+            /** @description Several certificates during a CA rotation, or if the former root was kept for external clients. */
+            pem: string;
+        };
         /** @enum {string} */
         RunState: "running" | "waiting" | "succeeded" | "degraded" | "failed" | "cancelled";
         RunSummary: {
@@ -856,6 +1078,8 @@ export interface components {
             /** @description The phases that have started and not ended, outermost first. */
             phases: components["schemas"]["Named"][];
             question?: components["schemas"]["QuestionView"] | null;
+            /** @description The indexes of the messages in `blocks` that explain the question, or why the run has not succeeded. */
+            reasons: number[];
             /** @description A stop was requested, and takes effect at the next safe point. */
             stopping: boolean;
             summary: components["schemas"]["RunSummary"];
@@ -871,6 +1095,37 @@ export interface components {
             text?: string | null;
             /** @description Identifies `text`. */
             version?: string | null;
+        };
+        SchemaConnection: {
+            name: string;
+            password?: components["schemas"]["PasswordReference"] | null;
+            read?: components["schemas"]["DatabaseAccess"] | null;
+            user: string;
+            write?: components["schemas"]["DatabaseAccess"] | null;
+        };
+        /** @description The statements that destroyed data. */
+        SearchView: {
+            /** @description There are earlier matches. */
+            limited: boolean;
+            searched: components["schemas"]["SearchedPeriod"][];
+            /** @description Latest first. */
+            statements: components["schemas"]["StatementView"][];
+        };
+        SearchedPeriod: {
+            /** Format: int64 */
+            fromMs: number;
+            /** Format: int64 */
+            toMs: number;
+        };
+        ServiceChoice: {
+            name: string;
+            /** @description The schemas that its definition refers to. */
+            schemas: string[];
+        };
+        ServiceUrls: {
+            name: string;
+            /** @description A TCP or gRPC route has only `HOST:PORT`. */
+            urls: string[];
         };
         SessionInfo: {
             /** @description The absolute path of the cluster file; only in the operator's console. */
@@ -897,6 +1152,22 @@ export interface components {
         };
         /** @enum {string} */
         Stage: "connecting" | "noFile" | "notConnected" | "notDeployed" | "unavailable" | "observed";
+        StatementView: {
+            /** Format: int64 */
+            atMs: number;
+            /** @description The latest backup that reaches `until`. */
+            backup?: string | null;
+            gtid: string;
+            /** @description Another cluster with the same name executed it. */
+            ofAnother: boolean;
+            schemas: string[];
+            /** @description Only keywords and names, without comments or values. */
+            statement: string;
+            /** @description Empty if the statement affects other objects, or too many tables to list. */
+            tables: string[];
+            /** @description The recovery target immediately before the statement. */
+            until: string;
+        };
         /** @enum {string} */
         StepState: "pending" | "running" | "done" | "failed" | "skipped";
         StepView: {
@@ -907,9 +1178,18 @@ export interface components {
             disruptive: boolean;
             host: string;
             id: string;
+            /** @description What it does, such as "Restart etcd". */
+            name: string;
             state: components["schemas"]["StepState"];
             /** Format: int64 */
             tookMs?: number | null;
+        };
+        SupportBundleView: {
+            base64: string;
+            /** @description A file name that ends with `.tar.gz`. */
+            name: string;
+            /** @description The items that are missing, and why the archive may still contain a secret. */
+            warnings: components["schemas"]["Message"][];
         };
         /** @description The result of `quorate survive --without`. */
         SurveyView: {
@@ -917,6 +1197,8 @@ export interface components {
             dataLossRisks: components["schemas"]["Message"][];
             singlePoints: components["schemas"]["SinglePointView"][];
             splitBrains: components["schemas"]["Message"][];
+            /** @description The rows to show: as `capabilities`, but each service has its own, with the identifier `CAPABILITY/NAME`. */
+            subjects: components["schemas"]["CapabilityOutlook"][];
             without: string[];
         };
         Template: {
@@ -968,6 +1250,12 @@ export interface components {
             /** Format: int64 */
             recoveredAfterMs?: number | null;
             state: components["schemas"]["StepState"];
+        };
+        Usage: {
+            /** Format: int64 */
+            freeBytes: number;
+            /** Format: int64 */
+            sizeBytes: number;
         };
         WhatIf: {
             /** @description A cluster file. The default is the observed cluster, or else the saved file. */
@@ -1100,6 +1388,94 @@ export interface operations {
             };
         };
     };
+    connection_details: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConnectionDetails"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    reveal_password: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RevealPassword"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RevealedPassword"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    root_ca: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RootCertificates"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
     read_file: {
         parameters: {
             query?: never;
@@ -1195,12 +1571,48 @@ export interface operations {
             };
         };
     };
+    read_resources: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                host: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ResourcesView"] | null;
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
     read_logs: {
         parameters: {
             query?: {
+                /** @description One host, or several with commas between them. */
                 host?: string;
                 component?: string;
                 sinceMs?: number;
+                untilMs?: number;
+                /** @description Only messages that contain this text, ignoring case. */
+                grep?: string;
+                /** @description Only this syslog level and more severe ones, by name or number. */
+                priority?: string;
                 /** @description 200 by default, and at most 2,000. */
                 lines?: number;
             };
@@ -1500,6 +1912,34 @@ export interface operations {
             };
         };
     };
+    schema: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": Record<string, never>;
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
     session: {
         parameters: {
             query?: never;
@@ -1629,6 +2069,38 @@ export interface operations {
                 };
                 content: {
                     "text/event-stream": components["schemas"]["Live"];
+                };
+            };
+            /** @description Refused or failed */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Errors"];
+                };
+            };
+        };
+    };
+    read_support_bundle: {
+        parameters: {
+            query: {
+                /** @description The period of the logs. */
+                sinceMs: number;
+                untilMs?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SupportBundleView"];
                 };
             };
             /** @description Refused or failed */

@@ -12,12 +12,14 @@ note-cause-inaccessible = { $hosts } { $count ->
         [one] appears
        *[other] appear
     } to be running, but cannot be queried
-note-cause-unfinished-change = the last change is not fully applied
-note-cause-unresponsive-agent = the agent on { $hosts } is not responding
-note-cause-disk-full = a data disk on { $hosts } is full
-note-cause-impaired-network = the network of { $hosts } is impaired
-note-cause-stopped = an operator has stopped { $component } on { $hosts }
-note-cause-failed = { $component } is failing on { $hosts }
+note-cause-partitioned = A network partition has cut off { $hosts }
+note-advice-reconnect = Check the switches, routes and firewalls between { $hosts } and the other hosts. Components rejoin automatically. Stop no other host until the cluster is healthy again
+note-cause-unfinished-change = The last change is not fully applied
+note-cause-unresponsive-agent = The agent on { $hosts } is not responding
+note-cause-disk-full = A data disk on { $hosts } is full
+note-cause-impaired-network = The network of { $hosts } is impaired
+note-cause-stopped = An operator has stopped { $component } on { $hosts }
+note-cause-failed = Failure of { $component } on { $hosts }
 note-cause-warning = { $component } reports a problem on { $hosts }
 note-impact-unknown = Unknown: no host was reached, so the cluster may still be serving
 note-impact-outage = Outage: { $capabilities }
@@ -33,7 +35,7 @@ note-advice-check-connection = Check this machine's network and SSH access to th
 watch-host-unreachable = a host or its agent is unreachable. Check its power and network, and then `systemctl status quorate-agent`
 note-event-cause = Cause: { $line }
 note-event-impact = Impact: { $line }
-note-event-failed = { $component } is failing on { $hosts }
+note-event-failed = failure of { $component } on { $hosts }
 note-event-stopped = an operator has stopped { $component } on { $hosts }
 note-event-disk-full = a data disk on { $hosts } is full or out of inodes
 note-event-network = packet loss, an MTU black hole or a flapping link on { $hosts }

@@ -19,6 +19,8 @@ pub enum Kind {
     Unreachable,
     /// The host appears to run, but cannot be queried.
     Inaccessible,
+    /// The host responds to the operator, but is on the smaller side of a network partition.
+    Partitioned,
     UnfinishedChange,
     UnresponsiveAgent,
     DiskFull,
@@ -40,6 +42,7 @@ impl Kind {
         match self {
             Self::Unreachable => "unreachable",
             Self::Inaccessible => "inaccessible",
+            Self::Partitioned => "partitioned",
             Self::UnfinishedChange => "unfinished-change",
             Self::UnresponsiveAgent => "unresponsive-agent",
             Self::DiskFull => "disk-full",
@@ -53,7 +56,10 @@ impl Kind {
     }
 
     fn is_absent_host(self) -> bool {
-        matches!(self, Self::Unreachable | Self::Inaccessible | Self::UnresponsiveAgent | Self::Maintenance)
+        matches!(
+            self,
+            Self::Unreachable | Self::Inaccessible | Self::Partitioned | Self::UnresponsiveAgent | Self::Maintenance
+        )
     }
 }
 
@@ -112,6 +118,7 @@ pub(super) fn find<'h>(cluster: &Cluster, health: &'h Health) -> Vec<Cause<'h>> 
     let mut findings = findings(health);
     if !findings.is_empty() {
         search.scopes = components::scopes(cluster);
+        search.add_partition();
     }
     findings.retain(|finding| !search.add_host_fault(*finding));
     // A cause must precede its symptoms: data before its clients, and faults before their known effects.
@@ -123,7 +130,9 @@ pub(super) fn find<'h>(cluster: &Cluster, health: &'h Health) -> Vec<Cause<'h>> 
     let explains_outage = health.state == State::Lost && search.absent_hosts_explain_outage();
     search.causes.iter_mut().for_each(|it| it.explains_outage = explains_outage && it.kind == Kind::Unreachable);
     search.causes.retain(|cause| cause.kind != Kind::Maintenance);
-    search.causes.sort_by_key(|cause| cause.kind);
+    // During an outage, a host that only reduces redundancy is the last thing to attend to.
+    let is_secondary = |kind| kind == Kind::Unreachable && health.state == State::Lost && !explains_outage;
+    search.causes.sort_by_key(|cause| (is_secondary(cause.kind), cause.kind));
     search.causes
 }
 
@@ -195,6 +204,19 @@ impl<'h> Search<'h> {
         self.causes.sort_by_key(|cause| cause.kind);
     }
 
+    /// Adds the hosts that are cut off from at least as many hosts as those are. One broken path is not a partition.
+    fn add_partition(&mut self) {
+        let hosts = &self.health.hosts;
+        let reached = hosts.iter().filter(|host| host.reached).count();
+        for host in hosts.iter().filter(|host| !host.cut_off_from.is_empty()) {
+            let cuts = host.cut_off_from.len();
+            let mut peers = hosts.iter().filter(|peer| host.cut_off_from.contains(&peer.host));
+            if (cuts > 1 || reached == 2) && peers.all(|peer| peer.cut_off_from.len() <= cuts) {
+                self.cause(Kind::Partitioned, None).hosts.insert(&host.host);
+            }
+        }
+    }
+
     /// Adds a finding that describes a fault of a whole host. Returns whether it is one.
     fn add_host_fault(&mut self, finding: Finding<'h>) -> bool {
         let Finding { host, note, .. } = finding;
@@ -261,6 +283,12 @@ impl<'h> Search<'h> {
                 && finding.component.is_some_and(is_foundation)
                 && self.has_failed(finding)
         };
+        let of_partition = |cause: &Cause<'_>| {
+            cause.kind == Kind::Partitioned
+                && finding.note.code != wire::code::SERVICE_STOPPED
+                && (finding.host.is_some_and(|host| cause.hosts.contains(host))
+                    || finding.note.code == codes::SEVERAL_HOLDERS)
+        };
         let by_code = || match codes::effect(finding.note)? {
             Effect::Of(capability) => {
                 let scope = self.scope(&Subject { capability, service: None })?;
@@ -281,7 +309,10 @@ impl<'h> Search<'h> {
                 && finding.note.code != wire::code::SERVICE_STOPPED
                 && scopes.iter().all(|scope| self.is_outage_predicted(scope, finding.component))
         };
-        find(&on_faulty_host).or_else(by_code).or_else(|| find(&affects_all).filter(|_| is_predicted()))
+        find(&of_partition)
+            .or_else(|| find(&on_faulty_host))
+            .or_else(by_code)
+            .or_else(|| find(&affects_all).filter(|_| is_predicted()))
     }
 
     fn scope(&self, subject: &Subject) -> Option<&Scope> {

@@ -108,6 +108,7 @@ impl Cause {
             Kind::Unreachable if is_unknown(health) => Some("advice-check-connection"),
             Kind::Unreachable if cause.explains_outage => Some("advice-bring-back-outage"),
             Kind::Unreachable => Some("advice-bring-back"),
+            Kind::Partitioned => Some("advice-reconnect"),
             _ => None,
         };
         let first_step = first_step.map(|code| Advice::new(about_hosts(code), texts));

@@ -16,8 +16,8 @@ const SERVICES: &str = "  services:
 const WITHOUT_QUORUM: &str = "node1 dead, node2 dead, node3 etcd etcd-no-leader, node3 replication replication-not-receiving, \
     node3 balancer haproxy-no-writer, node3 service/web service-unwell";
 
-/// Diagnoses three hosts with replication. Each fault is `HOST dead`, `HOST maintenance` or `HOST COMPONENT CODE`. A
-/// code that ends in `?` is the warning of a probe that passes.
+/// Diagnoses three hosts with replication. Each fault is `HOST dead`, `HOST maintenance`, `HOST misses PEER+PEER` or
+/// `HOST COMPONENT CODE`. A code that ends in `?` is the warning of a probe that passes.
 fn diagnose(faults: &str, language: &str) -> Diagnosis {
     let file = format!("{}{SERVICES}", include_str!("../../../../examples/replication.yaml"));
     let file = file
@@ -39,10 +39,16 @@ fn diagnose(faults: &str, language: &str) -> Diagnosis {
     for fault in faults.split(", ").filter(|fault| !fault.is_empty()) {
         let words: Vec<_> = fault.split(' ').collect();
         let host = HostName::from(words[0]);
+        if let [_, "misses", peers] = words[..] {
+            let readings = &mut reports.get_mut(&host).unwrap()[0].readings;
+            readings.insert(wire::network::UNREACHABLE_PEERS.to_owned(), peers.replace('+', " "));
+            continue;
+        }
         if let [_, component, code] = words[..] {
             let mut own = reports.get_mut(&host).unwrap().iter_mut();
             let report = own.find(|it| it.component == component && it.note.is_none()).unwrap();
-            (report.ok, report.note) = (code.ends_with('?'), Some(Note::new(code.trim_end_matches('?'))));
+            (report.ok, report.note) =
+                (code.ends_with('?'), Some(Note::new(code.trim_end_matches('?')).with("unit", component)));
             continue;
         }
         remarks.extend((words[1] == "maintenance").then(|| Note::new("host-maintenance").with("host", &host)));
@@ -66,8 +72,13 @@ fn causes(faults: &str) -> Vec<String> {
 fn symptoms_fold_under_their_cause() {
     let database_stopped = "node1 replication database-silent, node2 replication database-silent, \
         node3 replication replication-no-primary, node1 balancer haproxy-no-writer, node2 service/web service-unwell";
+    let partition = "node2 misses node1+node3, node1 misses node2, node3 misses node2, node2 etcd etcd-no-leader, \
+        node2 replication database-silent, node2 service/plain service-unwell, node1 replication replication-asynchronous?";
     for (faults, expected) in [
         ("node1 dead", "unreachable node1"),
+        (partition, "partitioned node2"),
+        ("node1 misses node2, node2 misses node1, node2 etcd etcd-silent", "failed etcd node2"),
+        ("node1 misses node2, node3 misses node2, node2 agent unit-not-active", "failed agent node2"),
         ("node1 dead, node2 replication replication-asynchronous?", "unreachable node1"),
         (WITHOUT_QUORUM, "unreachable node1 node2"),
         ("node2 etcd disk-full, node2 replication disk-full, node2 replication database-silent", "disk-full node2"),
@@ -121,7 +132,7 @@ fn commands_that_discard_data_are_not_among_the_actions() {
 fn a_dead_host_is_not_blamed_for_the_outage_of_a_stopped_service() {
     let diagnosis = diagnose("node1 dead, node2 service/web service-stopped, node3 service/web service-stopped", "en");
     let steps: Vec<_> = diagnosis.causes.iter().map(|cause| cause.actions[0].note.code.as_str()).collect();
-    assert_eq!(steps, ["advice-bring-back", "service-stopped"]);
+    assert_eq!(steps, ["service-stopped", "advice-bring-back"]);
 }
 
 #[test]

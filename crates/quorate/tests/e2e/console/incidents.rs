@@ -56,17 +56,7 @@ impl Site {
     fn check(&mut self, incident: &str, cause: Value, notified: Expected, inject: impl FnOnce(&mut Demo)) {
         let (before, began) = (self.events().len(), Instant::now());
         inject(&mut self.demo);
-        let mut last = Value::Null;
-        eventually(&format!("status reports only {cause}"), LIMIT, || {
-            let status: Value = serde_json::from_str(&self.demo.run(&["status", "--json"]).stdout).unwrap();
-            let causes = status["diagnosis"]["causes"].as_array().unwrap();
-            let found: Value = causes.iter().map(|it| json!([it["kind"], it["hosts"]])).collect();
-            if std::mem::replace(&mut last, found.clone()) != found {
-                println!("{:#}", status["diagnosis"]);
-            }
-            found == json!([cause])
-        });
-        println!("{}", self.demo.run(&["status"]).stdout);
+        await_only_cause(&self.demo, &cause);
         eventually("the notification", LIMIT, || self.events().len() > before);
         run_playwright_with(&self.demo, &["incidents.spec", "--grep", incident]);
         std::thread::sleep(QUIET_PERIOD.saturating_sub(began.elapsed()));
@@ -78,6 +68,20 @@ impl Site {
         assert!(lines[1].says(&notified), "the cause follows the subject");
         assert_eq!(lines.iter().filter(|line| line.says(msg!("note-event-cause"))).count(), 1);
     }
+}
+
+fn await_only_cause(demo: &Demo, cause: &Value) {
+    let mut last = Value::Null;
+    eventually(&format!("status reports only {cause}"), LIMIT, || {
+        let status: Value = serde_json::from_str(&demo.run(&["status", "--json"]).stdout).unwrap();
+        let causes = status["diagnosis"]["causes"].as_array().unwrap();
+        let found: Value = causes.iter().map(|it| json!([it["kind"], it["hosts"]])).collect();
+        if std::mem::replace(&mut last, found.clone()) != found {
+            println!("{:#}", status["diagnosis"]);
+        }
+        found == json!([cause])
+    });
+    println!("{}", demo.run(&["status"]).stdout);
 }
 
 #[test]
@@ -113,4 +117,12 @@ fn a_failing_service_a_full_disk_and_a_lossy_link_are_the_only_cause() {
     site.check("a lossy link", json!(["impaired-network", ["node3"]]), lossy, |demo| {
         demo.lab.cut(Cut::Impaired { host: "node3".into(), impairment: Impairment::Loss { percent: 30 } }).unwrap();
     });
+}
+
+#[test]
+fn a_partition_is_the_only_cause() {
+    let mut demo = Demo::with("incident-partition", REPLICATION, HOSTS.len());
+    demo.apply().expect(0);
+    demo.lab.cut(Cut::Between(vec!["node2".into()], vec!["node1".into(), "node3".into()])).unwrap();
+    await_only_cause(&demo, &json!(["partitioned", ["node2"]]));
 }
