@@ -32,6 +32,14 @@ type Incident = (typeof INCIDENTS)[number];
 
 test.use({ trace: 'off' });
 
+/** Chromium aborts its requests whenever another lab adds or removes a network interface, so such a load is repeated. */
+async function load(page: Page, url: string) {
+  const errors: string[] = [];
+  page.on('requestfailed', (request) => errors.push(request.failure()?.errorText ?? ''));
+  await page.goto(url);
+  if (errors.includes('net::ERR_NETWORK_CHANGED')) await page.reload();
+}
+
 async function expectFirstScreen(page: Page, { name, kind, cause, step }: Incident, console: string) {
   const picture = `incident.${name.replaceAll(' ', '-')}.${console}`;
   for (const language of LANGUAGES.toReversed()) {
@@ -67,7 +75,7 @@ for (const incident of INCIDENTS) {
     await page.close();
 
     const hosted = await context.newPage();
-    await hosted.goto(clusterConsole());
+    await load(hosted, clusterConsole());
     await submitPassword(hosted, await consolePassword());
     await expectFirstScreen(hosted, incident, 'hosted');
     if (showsEvidence) await expectHostedEvidence(hosted, 'node3');

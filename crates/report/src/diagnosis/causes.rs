@@ -158,6 +158,18 @@ fn holder<'h>(health: &'h Health, note: &Note) -> Option<&'h HostName> {
     health.hosts.iter().map(|it| &it.host).find(|host| host.as_str() == name)
 }
 
+/// Whether a finding results from the isolation of these hosts.
+fn follows_partition(Finding { host, note, .. }: Finding<'_>, isolated: &BTreeSet<&HostName>) -> bool {
+    let is_isolated = |name: &str| isolated.iter().any(|host| host.as_str() == name);
+    let names_only_isolated = |argument| note.args.get(argument).is_some_and(|it| it.split(", ").all(is_isolated));
+    match note.code.as_str() {
+        wire::code::SERVICE_STOPPED => false,
+        "vip-several-holders" => true,
+        "endpoint-missed" | "endpoint-unreached" => names_only_isolated("hosts") || names_only_isolated("holder"),
+        _ => host.is_some_and(|host| isolated.contains(host)),
+    }
+}
+
 /// Whether a component stores data, or decides which copy is used.
 fn is_foundation(component: &str) -> bool {
     component == codes::AGENT || components::by_leaf(component).is_some_and(|it| it.data_unit().is_some())
@@ -283,12 +295,8 @@ impl<'h> Search<'h> {
                 && finding.component.is_some_and(is_foundation)
                 && self.has_failed(finding)
         };
-        let of_partition = |cause: &Cause<'_>| {
-            cause.kind == Kind::Partitioned
-                && finding.note.code != wire::code::SERVICE_STOPPED
-                && (finding.host.is_some_and(|host| cause.hosts.contains(host))
-                    || finding.note.code == codes::SEVERAL_HOLDERS)
-        };
+        let of_partition =
+            |cause: &Cause<'_>| cause.kind == Kind::Partitioned && follows_partition(finding, &cause.hosts);
         let by_code = || match codes::effect(finding.note)? {
             Effect::Of(capability) => {
                 let scope = self.scope(&Subject { capability, service: None })?;

@@ -6,7 +6,6 @@ use wire::{Note, code};
 
 pub(super) const AGENT: &str = "agent";
 pub(super) const DISK_FULL: [&str; 2] = [code::DISK_FULL, code::DISK_INODES_EXHAUSTED];
-pub(super) const SEVERAL_HOLDERS: &str = "vip-several-holders";
 /// The hosted console's remedy for hosts whose agents do not respond, and its notes on their members.
 pub(super) const START_AGENT: &str = "console-start-agent";
 pub(super) const UNOBSERVED: [&str; 2] = ["console-member-unknown", "console-counted-as-failed"];
