@@ -254,13 +254,14 @@ impl<'h> Search<'h> {
     }
 
     fn add(&mut self, finding: Finding<'h>) {
-        if let Some(index) = self.explanation(finding) {
+        let is_independent = codes::INDEPENDENT.contains(&finding.note.code.as_str());
+        if let Some(index) = self.explanation(finding).filter(|_| !is_independent) {
             self.causes[index].symptoms.push(finding);
         } else {
             let kind = match finding.component {
                 None => Kind::Capability,
                 Some(_) if finding.note.code == wire::code::SERVICE_STOPPED => Kind::Stopped,
-                Some(_) if self.has_failed(finding) => Kind::Failed,
+                Some(_) if self.has_failed(finding) && !is_independent => Kind::Failed,
                 Some(_) => Kind::Warning,
             };
             // A platform's check reports the same finding for several hosts.

@@ -6,6 +6,8 @@ use wire::{Note, code};
 
 pub(super) const AGENT: &str = "agent";
 pub(super) const DISK_FULL: [&str; 2] = [code::DISK_FULL, code::DISK_INODES_EXHAUSTED];
+/// Warnings that no failure causes, even if their member has also failed.
+pub(super) const INDEPENDENT: [&str; 3] = ["disk-filling", "disk-inodes-scarce", "certificate-expiring"];
 /// The hosted console's remedy for hosts whose agents do not respond, and its notes on their members.
 pub(super) const START_AGENT: &str = "console-start-agent";
 pub(super) const UNOBSERVED: [&str; 2] = ["console-member-unknown", "console-counted-as-failed"];
