@@ -23,7 +23,8 @@ use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
 use crate::lines::message_lines;
 use crate::message::Translator;
 use crate::peers::{self, parallel_map};
-use crate::promql::Metrics;
+use crate::promql::{INSTANCE, Metrics};
+use crate::scrapes::Scrapes;
 use crate::send::Sender;
 use crate::{Error, loop_prevention};
 
@@ -69,6 +70,7 @@ pub fn run(
         host: &config.host,
         notifiers: all,
         evaluator: Evaluator::new(cluster, load(ESTABLISHED_ALERTS_FILE))?,
+        scrapes: Scrapes::default(),
         metrics: Metrics::default(),
         sender: Sender { cluster, secrets: &secrets, translate },
         started: Instant::now(),
@@ -99,6 +101,7 @@ struct Notifier<'a> {
     /// All notifiers, including this one.
     notifiers: Vec<(HostName, SocketAddr)>,
     evaluator: Evaluator<'a>,
+    scrapes: Scrapes,
     metrics: Metrics,
     sender: Sender<'a>,
     started: Instant,
@@ -120,8 +123,9 @@ impl Notifier<'_> {
         let scrape = |host: &model::Host| {
             Some((host.name.clone(), peers::scrape_metrics(SocketAddr::new(host.address, AGENT_PORT))?))
         };
-        self.metrics
-            .record(parallel_map(&cluster.hosts, scrape).into_iter().flatten(), self.started.elapsed().as_secs());
+        let is_impaired = self.metrics.values("quorate_network_impaired", &[(INSTANCE, self.host.as_str())]) == [1.0];
+        let (responses, now_s) = (parallel_map(&cluster.hosts, scrape), self.started.elapsed().as_secs());
+        self.metrics.record(self.scrapes.merge(responses.into_iter().flatten(), now_s, is_impaired), now_s);
         // Merge after the scrape, so that the peers' latest deliveries are known.
         let (index, count) = self.merge_peer_ledgers();
         let changing = unfinished_run_age().is_some_and(|age| age < MAX_RUN_AGE);

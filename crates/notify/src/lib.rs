@@ -14,6 +14,7 @@ mod message;
 mod peers;
 pub mod promql;
 pub mod rules;
+mod scrapes;
 mod send;
 mod smtp;
 mod smtp_tls;
