@@ -77,7 +77,7 @@ class FieldReference:
         names = []
         for name, form in self.alternatives(node):
             if "const" in form or "enum" in form:
-                names += [f"`{value}`" for value in form.get("enum") or [form["const"]]]
+                names += [f"`{value}`" for value in form.get("enum") or [form["const"]] if value is not None]
             elif "items" in form:
                 names.append(self.word("list ({})").format(self.type_name(form["items"])))
             elif isinstance(form.get("additionalProperties"), dict):

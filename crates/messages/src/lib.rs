@@ -232,6 +232,11 @@ impl Texts {
         self.get(id, &[])
     }
 
+    /// Joins items with the language's list separator.
+    pub fn list(&self, items: impl IntoIterator<Item = String>) -> String {
+        Vec::from_iter(items).join(&self.plain("page-list-separator"))
+    }
+
     /// Like [`Self::get`], but `None` if the message is missing.
     pub fn find(&self, id: &str, arguments: &[(&'static str, String)]) -> Option<String> {
         let values: Values<'_> = arguments.iter().map(|(k, v)| (Cow::Borrowed(*k), fluent_value(v))).collect();
@@ -277,7 +282,7 @@ impl Texts {
             }
         }
         if let Some(affected) = note.args.get(components::AFFECTED) {
-            let names = affected.split(", ").map(|id| self.subject(id)).collect::<Vec<_>>().join(", ");
+            let names = self.list(affected.split(", ").map(|id| self.subject(id)));
             values.extend(
                 ["capability", "capabilities"].map(|name| (Cow::Borrowed(name), FluentValue::from(names.clone()))),
             );
@@ -296,14 +301,14 @@ impl Texts {
     fn translate_code(&self, argument: &str, code: &str) -> Option<String> {
         let list = |kind| {
             let items = code.split(", ").map(|item| self.translate_code(kind, item).unwrap_or_else(|| item.to_owned()));
-            Some(items.collect::<Vec<_>>().join(", "))
+            Some(self.list(items))
         };
         let services_only =
             self.control_subjects.get().is_some_and(|subjects| subjects.iter().all(|id| id.contains('/')));
         let kind = match argument {
             "capabilities" => return list("capability"),
             "componentList" => return list("component"),
-            "leads" => return Some(code.split(", ").map(|choice| self.role(choice)).collect::<Vec<_>>().join(", ")),
+            "leads" => return Some(self.list(code.split(", ").map(|choice| self.role(choice)))),
             "placements" => {
                 let format_placement = |(id, hosts)| format!("{} {hosts}", self.plain(&format!("component-{id}")));
                 return Some(
@@ -458,6 +463,19 @@ mod tests {
             });
             let text = texts.note(&note);
             assert!(text.contains("`quorate node readdress a.yaml`") && !text.contains("apply"), "{text}");
+        }
+    }
+
+    #[test]
+    fn translated_lists_have_the_separator_of_their_language() {
+        for (language, separator) in [("en", ", "), ("zh", "、")] {
+            let texts = Texts::choose(Some(language));
+            let expected = ["database", "storage"].map(|id| texts.subject(id)).join(separator);
+            for argument in ["capabilities", components::AFFECTED] {
+                let text =
+                    texts.note(&Note::new("stop-loses").with(argument, "database, storage").with("down", "none"));
+                assert!(text.contains(&expected), "{text}");
+            }
         }
     }
 

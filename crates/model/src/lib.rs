@@ -80,6 +80,7 @@ pub use storage::{Export, Glusterfs, Mount, NfsServer, NfsVersion, ReplicaSet, S
 pub use template::{Part, Template, Variable};
 pub use time::Time;
 pub use types::*;
+pub use typos::character::ascii_equivalent;
 use typos::source::Source;
 pub use upstream::{RuntimeVersions, Upstream, Version};
 pub use values::{lint_values, parse_values};

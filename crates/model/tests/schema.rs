@@ -35,6 +35,7 @@ fn the_schema_lists_all_alternatives_and_enum_values() {
         assert_eq!(schema["$defs"][definition]["oneOf"].as_array().map(Vec::len), Some(alternatives), "{definition}");
     }
     assert_eq!(schema["$defs"]["SecretSource"]["maxProperties"], 1);
+    assert_eq!(schema["$defs"]["Notify"]["properties"]["language"]["enum"], serde_json::json!(["en", "zh-CN", null]));
     let roles = schema["$defs"]["Role"].to_string();
     for role in model::Role::ALL {
         assert!(roles.contains(role.as_str()), "{roles} lacks {}", role.as_str());

@@ -118,7 +118,14 @@ fn read_text(
     decode: fn(&[u8]) -> Result<String, DecodeError>,
 ) -> Result<String, Failure> {
     let path_note = |code: &'static str| Note::new(code).with("path", path.display());
-    let bytes = read_bytes(path, max_bytes).map_err(|e| Failure::input(path_note(unreadable).with("error", e)))?;
+    let bytes = read_bytes(path, max_bytes).map_err(|error| {
+        // Shells do not expand the tilde in `--file=~/x`.
+        Failure::input(if error.kind() == std::io::ErrorKind::NotFound && path.starts_with("~") {
+            path_note(unreadable).with_note("error", &Note::new("tilde-not-expanded"))
+        } else {
+            path_note(unreadable).with("error", error)
+        })
+    })?;
     let bytes =
         bytes.ok_or_else(|| Failure::input(path_note("file-too-large").with("mib", max_bytes.div_ceil(1 << 20))))?;
     let not_text = |why: &str, line: usize, encoding: &str| {

@@ -21,8 +21,10 @@ use messages::Texts;
 use ops::Failure;
 use wire::Note;
 
+use crate::args::{NodeAction, SecretAction, SnapshotAction};
 use crate::cli::{Cli, Command};
-use crate::commands::{backup, service};
+use crate::commands::db::DbAction;
+use crate::commands::{backup, bootstrap, service};
 use crate::output::init_logging;
 use crate::terminal::block_on;
 
@@ -42,7 +44,7 @@ fn main() -> ExitCode {
     if usage::completion::try_complete(&texts) {
         return ExitCode::SUCCESS;
     }
-    let usage::Invocation { cli, file, .. } = match usage::parse(&argv, &texts) {
+    let usage::Invocation { cli, file, is_read_only, .. } = match usage::parse(&argv, &texts) {
         Ok(parsed) => parsed,
         Err(code) => return code,
     };
@@ -50,7 +52,7 @@ fn main() -> ExitCode {
         terminal::announce_cluster_file();
     }
     let texts = usage::suggested::with_cluster_file(texts, file.as_ref().map(|file| file.path.as_path()));
-    let changes_cluster = changes_cluster(&cli.command);
+    let changes_cluster = !is_read_only && changes_cluster(&cli.command);
     // After `destroy` there is no history, and connecting again would leave files on the hosts.
     if !matches!(cli.command, Command::Destroy(_)) {
         terminal::audit::begin(&argv);
@@ -80,12 +82,8 @@ fn main() -> ExitCode {
 fn changes_cluster(command: &Command) -> bool {
     match command {
         Command::Apply(_)
-        | Command::Node(_)
         | Command::Upgrade(_)
         | Command::Maintenance(_)
-        | Command::Db(_)
-        | Command::Snapshot(_)
-        | Command::Secret(_)
         | Command::Destroy(_)
         | Command::Platform(commands::platform::Action::Restore(_))
         | Command::Service(service::Action::Restart(_) | service::Action::Stop(_) | service::Action::Start(_))
@@ -93,7 +91,17 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Storage(commands::storage::Action::Legacy(backup::legacy::Storage::Restore(_))) => true,
         Command::Handover(args) => args.update_region,
         Command::Kubeconfig(args) => args.changes_cluster(),
-        Command::Bootstrap(action) => !matches!(action, commands::bootstrap::Action::Hook(_)),
+        Command::Node(args) => !matches!(args.action, NodeAction::List { .. } | NodeAction::OkToStop { .. }),
+        Command::Db(args) => !matches!(args.action, DbAction::Status(_) | DbAction::Verify(_) | DbAction::Search(_)),
+        Command::Secret(args) => !matches!(args.action, SecretAction::Show { .. }),
+        Command::Snapshot(args) => !matches!(
+            args.action,
+            SnapshotAction::Save { .. } | SnapshotAction::Legacy(backup::legacy::Snapshot::List(_))
+        ),
+        Command::Bootstrap(action) => !matches!(
+            action,
+            bootstrap::Action::Status { .. } | bootstrap::Action::Uploads { .. } | bootstrap::Action::Hook(_)
+        ),
         _ => false,
     }
 }
@@ -130,7 +138,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Man { directory } => usage::man::write(&directory),
         Command::Engines(args) => commands::engines::run(&args, texts),
         Command::Bundle(action) => commands::bundle::run(&action, texts),
-        Command::Bootstrap(action) => commands::bootstrap::run(&action, texts),
+        Command::Bootstrap(action) => bootstrap::run(&action, texts),
         Command::Node(args) => block_on(commands::node::run(args, texts)),
         Command::Upgrade(args) => block_on(commands::upgrade::run(args, texts)),
         Command::Maintenance(args) => block_on(commands::maintenance::run(&args, texts)),

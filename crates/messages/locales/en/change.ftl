@@ -141,7 +141,6 @@ note-remove-stopped = interrupted between two hosts. Resume with `quorate node r
 note-plan-removal-undone = applying this file cancels the incomplete removal of { $hosts }. To finish the removal instead, rerun the same `quorate node remove` or `quorate node replace`
 note-removal-not-ended = the removal of { $hosts } is incomplete. Rerun the same `quorate node remove` or `quorate node replace` to finish it; `quorate apply` would cancel it
 note-node-also-left = the cluster file also no longer lists { $hosts }. Remove them together: `quorate node remove { $all }`
-note-node-not-named = missing host name: put it before the cluster file, as in `node1 { $file }`
 note-node-commas = there is no cluster file { $second }. If that is a host, separate multiple hosts with commas, not spaces: `{ $first },{ $second }`
 note-node-successor-silent = { $host } is unreachable at { $address }. Power it on or check its address
 note-plan-on-host = { $host }: { $warning }

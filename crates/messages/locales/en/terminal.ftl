@@ -44,7 +44,15 @@ note-handover-not-written = cannot write { $path }: { $error }. Choose another d
 
 cluster-from-variable = Using cluster { $cluster } ({ $path }, from QUORATE_FILE)
 file-from-variable = Using { $path }, from QUORATE_FILE
-note-file-misplaced = { $file } looks like a cluster file, but is in the place of another argument. Name it with --file, directly after `quorate`
+note-file-misplaced = { $file } looks like a cluster file, but is in the place of { $place }. { $follow ->
+    [true] Here -f means --follow. Write --file { $file }
+   *[false] Name it with --file, directly after `quorate`
+  }
+note-file-is-command = `{ $second }` is a subcommand, not a cluster file. Run `{ $first }` and `{ $second }` as separate commands
+note-file-passed-to-host = using the cluster file { $selected }; { $file } is only passed to the remote command. To use it as the cluster file, write `quorate exec --file { $file } HOST COMMAND`. To suppress this warning, put `--` before the remote command
+note-tilde-not-expanded = the shell did not expand `~` (write $HOME instead)
+note-language-unknown = unknown language `{ $value }`. For English, use --lang en; for Chinese, use --lang zh-CN
+subcommand-expected = `quorate { $command }` must be followed by a subcommand: { $names }
 note-file-named-twice = the command line names two cluster files: { $first } and { $second }. Name only one, with --file
 note-file-option-unused = --file does not apply to this command line. Remove it, or see the command's --help
 note-usage = { $problem }

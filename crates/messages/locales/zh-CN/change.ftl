@@ -138,7 +138,6 @@ note-remove-stopped = 已在两台主机之间停止；`quorate node remove { $h
 note-plan-removal-undone = 移出 { $hosts } 的操作已经开始，而这份文件会让它重新加入。若要完成移出，请再次运行同一条 `quorate node remove` 或 `quorate node replace`
 note-removal-not-ended = 移出 { $hosts } 的操作已开始但未完成：请再次运行同一条 `quorate node remove` 或 `quorate node replace`；`quorate apply` 则会撤销移出
 note-node-also-left = 集群文件中也已删除 { $hosts }，请一并移除：`quorate node remove { $all }`
-note-node-not-named = 没有指定主机：主机名写在文件之前，例如 `node1 { $file }`
 note-node-commas = 集群文件 { $second } 不存在。如果它是主机，多台主机请用逗号而非空格分隔：`{ $first },{ $second }`
 note-node-successor-silent = 无法通过 { $address } 连接 { $host }：请开机或更正地址
 note-plan-on-host = { $host }：{ $warning }

@@ -44,7 +44,15 @@ note-handover-not-written = 无法写入 { $path }：{ $error }；请用 --outpu
 
 cluster-from-variable = 使用集群 { $cluster }（{ $path }，来自 QUORATE_FILE）
 file-from-variable = 使用 { $path }（来自 QUORATE_FILE）
-note-file-misplaced = { $file } 像是集群文件，但它位于另一个参数的位置。请紧接在 `quorate` 之后用 --file 指定它
+note-file-misplaced = { $file } 像是集群文件，但它位于 { $place } 的位置。{ $follow ->
+    [true] 此处 -f 表示 --follow。请写成 --file { $file }
+   *[false] 请紧接在 `quorate` 之后用 --file 指定它
+  }
+note-file-is-command = `{ $second }` 是子命令，不是集群文件。请用两条命令分别运行 `{ $first }` 和 `{ $second }`
+note-file-passed-to-host = 使用的集群文件是 { $selected }；{ $file } 只会传给远程命令。要将它用作集群文件，请写成 `quorate exec --file { $file } HOST COMMAND`。在远程命令之前加上 `--` 可关闭此警告
+note-tilde-not-expanded = shell 没有展开 `~`（请改用 $HOME）
+note-language-unknown = 未知语言 `{ $value }`。中文请用 --lang zh-CN，英文请用 --lang en
+subcommand-expected = `quorate { $command }` 之后必须紧跟子命令：{ $names }
 note-file-named-twice = 命令行指定了两个集群文件：{ $first } 和 { $second }。请只用 --file 指定一个
 note-file-option-unused = --file 不适用于此命令行。请删去它，或查看该命令的 --help
 note-usage = { $problem }

@@ -15,6 +15,7 @@ pub(crate) struct Notify {
     ///
     /// Default: `en`
     /// Example: `zh-CN`
+    #[schemars(extend("enum" = ["en", "zh-CN", null]))]
     pub language: Option<At<String>>,
     /// HTTP proxy for all channels except email, without credentials.
     ///

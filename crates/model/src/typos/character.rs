@@ -27,7 +27,7 @@ pub(crate) fn is_non_ascii_space(c: char) -> bool {
 }
 
 /// The ASCII equivalent of a full-width character, a curly quote or a dash.
-pub(crate) fn ascii_equivalent(c: char) -> Option<char> {
+pub fn ascii_equivalent(c: char) -> Option<char> {
     match c {
         _ if c.is_ascii() => Some(c),
         '“' | '”' | '„' | '‟' => Some('"'),

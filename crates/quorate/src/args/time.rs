@@ -32,6 +32,8 @@ pub fn parse_time(text: &str) -> Result<i64, String> {
 }
 
 fn parse_at(text: &str, now_ms: i64) -> Option<i64> {
+    // Chinese input methods type full-width digits and punctuation.
+    let text: String = text.chars().map(|c| model::ascii_equivalent(c).unwrap_or(c)).collect();
     let text = text.trim();
     let midnight = now_ms - now_ms.rem_euclid(DAY);
     let at_ms = match text.to_ascii_lowercase().as_str() {
@@ -141,6 +143,7 @@ mod tests {
             ("2026-11-20 07:05-05", NOW),
             ("2026-11-20T12:05:00.123456Z", NOW + 123),
             ("12:05", NOW),
+            ("２０２６－11－20\u{3000}20：05＋08：00", NOW),
             ("9:05:07", NOW - 3 * HOUR + 7 * SECOND),
             ("yesterday 12:05", NOW - DAY),
         ] {

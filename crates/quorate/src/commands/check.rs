@@ -9,6 +9,7 @@ use ops::secrets::{check_kubernetes_files, read_local};
 use ops::sources::LocalSources;
 use ops::{ClusterFile, Failure, Session};
 use planner::preflight::Severity;
+use report::{Line, Tone};
 
 use crate::args::CheckArgs;
 use crate::terminal::{self, View};
@@ -27,22 +28,28 @@ pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         render::warning(note, texts);
     }
     let (refused, mut local_warnings) = local_findings(&session, &file.cluster, texts);
-    local_warnings.extend(report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts));
-    local_warnings.extend(components::database_backup_warning(&file.cluster).map(|note| texts.note(&note)));
-    local_warnings.extend(uploads.missing().map(|note| texts.note(&note)));
+    let end_of_life = report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts);
+    local_warnings.extend(end_of_life.map(render::file::without_code));
+    local_warnings.extend(components::database_backup_warning(&file.cluster).map(|note| warning(&note, texts)));
+    local_warnings.extend(uploads.missing().map(|note| warning(&note, texts)));
     let missing_notes = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
-    local_warnings.extend(missing_notes.iter().flatten().chain(&release_notes).map(|note| texts.note(note)));
+    local_warnings.extend(missing_notes.iter().flatten().chain(&release_notes).map(|note| warning(note, texts)));
     let files = engines::files(source.as_ref()).iter();
     let missing_packages = files
         .map(|it| components::installed::missing_from_image(&file.cluster, &it.image))
         .find(|names| !names.is_empty());
-    local_warnings
-        .extend(missing_packages.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
+    local_warnings.extend(
+        missing_packages
+            .map(|names| Line::new(Tone::Warning, "engines-left-out", &[("packages", names.join(", "))], texts)),
+    );
     if args.json {
         let mut document = serde_json::json!({ "cluster": file.cluster.name, "hosts": file.cluster.hosts.len() });
         let warnings = [render::file::warnings(&file.cluster, texts), local_warnings].concat();
         if !warnings.is_empty() {
-            document["warnings"] = warnings.into();
+            document["warnings"] = warnings.iter().map(Line::to_string).collect();
+            // Scripts read `warnings` as strings, so the codes need a field of their own.
+            let details = |it: &Line| serde_json::json!({ "code": it.code, "message": it.to_string() });
+            document["warningDetails"] = warnings.iter().map(details).collect();
         }
         crate::output::document(document);
     } else if refused {
@@ -75,8 +82,12 @@ async fn check_hosts(
     Ok(ExitCode::from(if worst == Some(Severity::Error) { exit::FAILED } else { exit::DONE }))
 }
 
+fn warning(note: &wire::Note, texts: &Texts) -> Line {
+    Line::from_note(Tone::Warning, note, texts)
+}
+
 /// Whether `apply` would refuse the file, and its refusals and warnings, as far as they are known without the hosts.
-fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<String>) {
+fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<Line>) {
     let conflict = components::service_clash(cluster).or_else(|| components::console_clash(cluster));
     let conflict = conflict.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
     let certificates = read_local(session, cluster, model::SiteCertificate::SECRET_PREFIX);
@@ -89,8 +100,9 @@ fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool,
     let conflicts = report::versions::conflicts(cluster);
     let refused =
         !reasons.is_empty() || conflicts.iter().any(|(severity, ..)| *severity == components::Severity::Error);
-    let refusals = reasons.into_iter().map(|why| texts.get("apply-would-refuse", &[("why", why)]));
-    let warnings = report::warnings::component_warnings(cluster, texts);
-    let notes = certificate_notes.iter().chain(&files.unreadable).map(|note| texts.note(note));
+    let refusals =
+        reasons.into_iter().map(|why| Line::new(Tone::Warning, "apply-would-refuse", &[("why", why)], texts));
+    let warnings = report::warnings::component_warnings(cluster, texts).into_iter().map(render::file::without_code);
+    let notes = certificate_notes.iter().chain(&files.unreadable).map(|note| warning(note, texts));
     (refused, refusals.chain(warnings).chain(notes).collect())
 }

@@ -6,12 +6,8 @@ use model::HostName;
 use ops::Failure;
 use wire::Note;
 
-/// Rejects a cluster file given as a host, and a second host given as the file. Several hosts must be separated by
-/// commas.
+/// Rejects a second host given as the cluster file. Several hosts must be separated by commas.
 pub fn parse_names(hosts: &[String], path: &Path) -> Result<Vec<HostName>, Failure> {
-    if let Some(file) = hosts.iter().find(|host| Path::new(host).extension().is_some() && Path::new(host).exists()) {
-        return Err(Failure::input(Note::new("node-not-named").with("file", file)));
-    }
     if path.exists() || path.extension().is_some() {
         return Ok(hosts.iter().cloned().map(HostName).collect());
     }

@@ -1,7 +1,6 @@
 //! `quorate logs`: the journals of all hosts, merged by time.
 
 use std::ops::ControlFlow;
-use std::path::Path;
 use std::process::ExitCode;
 
 use messages::Texts;
@@ -10,24 +9,18 @@ use ops::Failure;
 use ops::logs::LogFilter;
 use wire::logs::Search;
 
-use crate::args::{FileArgs, LogsArgs};
+use crate::args::LogsArgs;
 use crate::render::diagnostics as render;
 use crate::terminal::{self, View};
-use crate::usage::cluster_file::is_path_of_logs;
 use crate::{exit, output};
 
 pub async fn run(args: LogsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let (component, file) = match args.component {
-        Some(arg) if is_path_of_logs(&arg) && args.file.file == Path::new("cluster.yaml") => {
-            (None, FileArgs { file: arg.into(), ..args.file })
-        }
-        component => (component, args.file),
-    };
+    let component = args.component;
     let hosts = args.host.into_iter().flat_map(|list| list.0).map(HostName).collect();
     let priority = args.priority.as_deref().map(ops::logs::parse_priority).transpose().map_err(Failure::input)?;
     let search = Search { text: args.grep, priority };
     let filter = LogFilter { component, hosts, since_ms: args.since, until_ms: args.until, search, lines: args.lines };
-    let (session, file) = terminal::open(&file, View::json(args.json), texts)?;
+    let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
     if args.follow {
         let print = |update| {
             render::update(&update, args.json, texts);

@@ -50,7 +50,7 @@ async fn force_enter(
     let forced = ops::maintenance::force_enter(&session.if_locked(lock.if_locked()), &file, &names).await?;
     render::result(&json!({ "hosts": names, "outage": forced.outage }));
     let text = if forced.outage.is_empty() { "maintenance-entered" } else { "maintenance-forced" };
-    let outage = forced.outage.iter().map(|id| texts.subject(id)).collect::<Vec<_>>().join(", ");
+    let outage = texts.list(forced.outage.iter().map(|id| texts.subject(id)));
     println!("{}", texts.get(text, &[("hosts", hosts.join(", ")), ("word", hosts.join(",")), ("outage", outage)]));
     Ok(())
 }

@@ -10,6 +10,7 @@ use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use messages::Texts;
 use model::{Cluster, Problem, Problems, Span};
 use report::warnings::{MAX_PER_KIND, join_abbreviated};
+use report::{Line, Tone};
 
 use super::WARN;
 
@@ -88,6 +89,7 @@ impl<'a> FileErrors<'a> {
     pub fn json(&self, texts: &Texts) -> Vec<serde_json::Value> {
         let entry = |problem: &Problem| {
             serde_json::json!({
+                "host": null,
                 "file": self.path.display().to_string(), "line": problem.span.line, "column": problem.span.column,
                 "code": problem.code, "args": problem.args, "message": texts.problem(problem, None),
                 "reason": texts.problem(problem, Some("reason")), "hint": texts.problem(problem, Some("hint")),
@@ -145,9 +147,16 @@ fn line_numbers(problems: &[&Problem]) -> String {
 }
 
 /// The warnings about a valid file, including those that depend on this machine.
-pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
-    let missing_key = missing_public_key(cluster).map(|path| texts.get("key-public-missing", &[("path", path)]));
-    report::warnings::file_warnings(cluster, texts).into_iter().chain(missing_key).collect()
+pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<Line> {
+    let missing_key = missing_public_key(cluster)
+        .map(|path| Line::new(Tone::Warning, "key-public-missing", &[("path", path)], texts));
+    report::warnings::file_warnings(cluster, texts).into_iter().map(without_code).chain(missing_key).collect()
+}
+
+/// A warning that `report` provides only as text.
+pub fn without_code(text: String) -> Line {
+    let details = messages::Details::default();
+    Line { tone: Tone::Warning, code: String::new(), text, details, subject: None, commands: vec![] }
 }
 
 /// A public key selects a key in ssh-agent. If the file does not exist, the private key was probably meant.
@@ -168,7 +177,7 @@ pub fn warn(cluster: &Cluster, review: bool, texts: &Texts) {
     show_warnings(&warnings(&cluster, texts), texts);
 }
 
-pub fn show_warnings(warnings: &[String], texts: &Texts) {
+pub fn show_warnings(warnings: &[impl std::fmt::Display], texts: &Texts) {
     for warning in warnings {
         eprintln!("{WARN}{}{WARN:#} {warning}", texts.plain("label-warning"));
     }

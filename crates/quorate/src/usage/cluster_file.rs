@@ -3,13 +3,15 @@
 //! A command only declares an argument `file` with a default. This module adds the option, and makes the selected file
 //! that argument's default. Commands on hosts have no such argument, so the variable cannot affect them.
 
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command, value_parser};
 use wire::Note;
+
+use crate::args::CommaList;
 
 pub const DEFAULT: &str = "cluster.yaml";
 pub const HELP: &str = "The cluster file; defaults to $QUORATE_FILE, or else cluster.yaml";
@@ -20,6 +22,8 @@ const OPTION: &str = "cluster_file";
 pub enum Origin {
     /// The command's own argument, given or by default.
     Argument,
+    /// The argument of `logs` that otherwise names a component.
+    Component,
     Option,
     Variable,
 }
@@ -85,17 +89,26 @@ pub fn select(
         return if options.is_empty() { Ok(None) } else { Err(Note::new("file-option-unused")) };
     };
     let is_given = command.value_source(ARGUMENT) == Some(ValueSource::CommandLine);
+    let component = match matches.subcommand() {
+        Some(("logs", logs)) if !is_given => logs.get_one::<String>("component"),
+        _ => None,
+    };
+    let fallback = variable.as_deref().unwrap_or(&argument);
+    let component =
+        component.filter(|it| is_path_of_logs(it) || (options.is_empty() && names_other_cluster(it, fallback)));
     let given = if is_given { Some(argument.clone()) } else { in_place_of_optional_argument(matches) };
-    if let Some(file) = misplaced_file(definition, matches, given.as_deref()) {
-        return Err(Note::new("file-misplaced").with("file", file));
+    let given = given.or(component.map(PathBuf::from));
+    if let Some(note) = misplaced_file(definition, matches, given.as_deref()) {
+        return Err(note);
     }
     let mut named = given.iter().chain(&options);
     if let Some(first) = named.next()
-        && let Some(second) = named.find(|it| std::path::absolute(it).ok() != std::path::absolute(first).ok())
+        && let Some(second) = named.find(|it| !is_same_file(it, first))
     {
         return Err(Note::new("file-named-twice").with("first", first.display()).with("second", second.display()));
     }
     let (path, origin) = match (given, options.into_iter().next(), variable) {
+        (Some(path), ..) if component.is_some() => (path, Origin::Component),
         (Some(path), ..) => (path, Origin::Argument),
         (None, Some(path), _) => (path, Origin::Option),
         (None, None, Some(path)) => (path, Origin::Variable),
@@ -104,20 +117,64 @@ pub fn select(
     Ok(Some(Selection { path, origin }))
 }
 
-/// A YAML file in the place of a name, other than the `selected` one. The command would run on another cluster.
-fn misplaced_file<'m>(definition: &Command, matches: &'m ArgMatches, selected: Option<&Path>) -> Option<&'m String> {
+/// A cluster file in the place of a name, with which the command would run on another cluster, or a second command in
+/// the place of the `given` file.
+fn misplaced_file(definition: &Command, matches: &ArgMatches, given: Option<&Path>) -> Option<Note> {
+    let missing = given.filter(|it| *it != Path::new("-") && !it.exists());
     if let Some((name, inner)) = matches.subcommand() {
-        return misplaced_file(definition.find_subcommand(name)?, inner, selected);
+        return misplaced_file(definition.find_subcommand(name)?, inner, given).or_else(|| {
+            let second = definition.find_subcommand(missing.filter(|_| inner.subcommand().is_none())?)?;
+            Some(Note::new("file-is-command").with("first", name).with("second", second.get_name()))
+        });
     }
-    let names = |argument: &Arg| {
-        let values = matches.try_get_many::<String>(argument.get_id().as_str()).ok().flatten();
-        let values: Vec<_> = values.into_iter().flatten().collect();
+    let is_yaml = |it: &str| has_extension(it, &["yaml", "yml"]) && !it.contains(' ');
+    // A host or a service may be named like a cluster file without an extension, as in `service restart shop`.
+    let has_content = |it: &str| (has_path_characters(it) || missing.is_some()) && read(Path::new(it)).is_some();
+    definition.get_positionals().find_map(|argument| {
+        let id = argument.get_id().as_str();
+        let lists = matches.try_get_many::<CommaList>(id).ok().flatten().into_iter().flatten();
+        let names = matches.try_get_many::<String>(id).ok().flatten().into_iter().flatten();
+        let values: Vec<_> = names.chain(lists.flat_map(|list| &list.0)).collect();
         // A remote command may have any arguments, but does not start with an option.
         let is_command = argument.is_trailing_var_arg_set() && values.first().is_some_and(|it| !it.starts_with('-'));
-        values.into_iter().take(if is_command { 1 } else { usize::MAX })
-    };
-    let is_file = |it: &&String| has_extension(it, &["yaml", "yml"]) && !it.contains(' ');
-    definition.get_positionals().flat_map(names).filter(is_file).find(|it| selected != Some(Path::new(it)))
+        let values = values.into_iter().take(if is_command { 1 } else { usize::MAX });
+        let is_file = |it: &&String| is_yaml(it) || (!is_command && has_content(it));
+        let file = values.filter(|it| given != Some(Path::new(it))).find(is_file)?;
+        let place = argument.get_value_names().and_then(<[_]>::first).map_or(id, |name| name.as_str());
+        let follow = matches!(matches.try_get_one("follow"), Ok(Some(&true)));
+        Some(Note::new("file-misplaced").with("file", file).with("place", place).with("follow", follow))
+    })
+}
+
+/// A warning if `exec` passes an option that names another cluster file to the remote `command`, which ends `args`.
+pub fn passed_to_remote_command(args: &[OsString], command: &[String], selected: &Path) -> Option<Note> {
+    let before_separator = args.iter().take_while(|it| *it != "--");
+    let words: Vec<_> = before_separator.skip(args.len().saturating_sub(command.len())).collect();
+    let mut paths = words.iter().enumerate().filter_map(|(index, word)| match word.to_str()? {
+        "--file" | "-f" => words.get(index + 1).map(Path::new),
+        word => ["--file=", "-f=", "-f"].iter().find_map(|option| word.strip_prefix(option)).map(Path::new),
+    });
+    let file = paths.find(|it| !is_same_file(it, selected) && read(it).is_some())?;
+    let file = report::shell::quote(&file.to_string_lossy());
+    Some(Note::new("file-passed-to-host").with("file", file).with("selected", selected.display()))
+}
+
+fn is_same_file(first: &Path, second: &Path) -> bool {
+    let resolve = |path: &Path| path.canonicalize().or_else(|_| std::path::absolute(path)).ok();
+    resolve(first) == resolve(second)
+}
+
+/// The text of a cluster file, valid or not. A pipe is left unread, because it can be read only once.
+fn read(path: &Path) -> Option<String> {
+    let text = path.is_file().then(|| ops::files::read_cluster_file(path).ok())??;
+    let has = |key, value| text.lines().any(|line| line.contains(key) && line.contains(value));
+    (has("apiVersion", "quorate.dev/") && has("kind", "Cluster")).then_some(text)
+}
+
+/// Whether an argument of `logs` is a cluster file, and not also a component or service of the `fallback` cluster.
+fn names_other_cluster(arg: &str, fallback: &Path) -> bool {
+    let has_logs = |cluster| components::logs::select(&components::logs::sources(&cluster), Some(arg)).is_ok();
+    read(Path::new(arg)).is_some() && !read(fallback).and_then(|text| model::parse(&text).ok()).is_some_and(has_logs)
 }
 
 fn has_extension(arg: &str, extensions: &[&str]) -> bool {
@@ -127,7 +184,6 @@ fn has_extension(arg: &str, extensions: &[&str]) -> bool {
 /// Where the positional argument before the cluster file is optional or a list, clap assigns the file to that argument.
 fn in_place_of_optional_argument(matches: &ArgMatches) -> Option<PathBuf> {
     let path = match matches.subcommand()? {
-        ("logs", logs) => logs.get_one::<String>("component").filter(|it| is_path_of_logs(it)),
         ("platform", platform) => {
             platform.subcommand_matches("restore")?.get_one::<String>("set").filter(|it| has_path_characters(it))
         }
@@ -141,7 +197,7 @@ fn in_place_of_optional_argument(matches: &ArgMatches) -> Option<PathBuf> {
 }
 
 /// A file named like a component needs `./`.
-pub fn is_path_of_logs(arg: &str) -> bool {
+fn is_path_of_logs(arg: &str) -> bool {
     let is_yaml = has_extension(arg, &["yaml", "yml", "json"]);
     is_yaml || arg == "-" || arg.starts_with('.') || (arg.contains('/') && !arg.starts_with("service/"))
 }
@@ -202,6 +258,8 @@ mod tests {
             ("backup restore etcd a.yaml --yes", "file-misplaced"),
             ("backup verify db A.YML", "file-misplaced"),
             ("service restart a.yaml", "file-misplaced"),
+            ("node drain node1,a.yaml", "file-misplaced"),
+            ("backup create db files", "file-is-command"),
             ("service stop a.yaml web", "file-misplaced"),
             ("service stop web a.yaml b.yaml", "file-misplaced"),
             ("logs a.yaml -f b.yaml", "file-misplaced"),

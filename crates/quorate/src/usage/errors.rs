@@ -2,6 +2,7 @@
 //! the catalogue.
 
 use std::error::Error;
+use std::ffi::OsString;
 use std::num::ParseIntError;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
@@ -10,7 +11,35 @@ use wire::{Architecture, ParseArchitectureError};
 
 use crate::render::BAD;
 
-pub fn format_error(error: &clap::Error, texts: &Texts) -> String {
+/// In a list this short, clap's guess adds nothing and can mislead, as with `files` for `latest`.
+const FEW_SUBCOMMANDS: usize = 3;
+
+/// Formats the error, and lists the subcommands if something else is in the place of one.
+pub fn explain(mut error: clap::Error, args: &[OsString], texts: &Texts) -> String {
+    let is_unexpected = matches!(error.kind(), ErrorKind::InvalidSubcommand | ErrorKind::UnknownArgument);
+    let Some((command, names)) = is_unexpected.then(|| expected_subcommands(args)).flatten() else {
+        return format_error(&error, texts);
+    };
+    if names.len() <= FEW_SUBCOMMANDS {
+        error.remove(ContextKind::SuggestedSubcommand);
+    }
+    let hint = texts.get("subcommand-expected", &[("command", command), ("names", texts.list(names))]);
+    // The first paragraph is also the message of the JSON error.
+    format_error(&error, texts).replacen("\n\n", &format!("\n{} {hint}\n\n", texts.plain("label-help")), 1)
+}
+
+/// The command at which parsing stopped, and its subcommands. `None` at the top level, which has too many.
+fn expected_subcommands(args: &[OsString]) -> Option<(String, Vec<String>)> {
+    let definition = super::definition();
+    let matches = definition.clone().ignore_errors(true).try_get_matches_from(args).ok()?;
+    let path: Vec<_> = super::levels(&matches).filter_map(clap::ArgMatches::subcommand_name).collect();
+    let command = path.iter().try_fold(&definition, |command, name| command.find_subcommand(name))?;
+    let names: Vec<_> =
+        command.get_subcommands().filter(|it| !it.is_hide_set()).map(|it| it.get_name().to_owned()).collect();
+    (!path.is_empty() && command.is_subcommand_required_set() && !names.is_empty()).then(|| (path.join(" "), names))
+}
+
+fn format_error(error: &clap::Error, texts: &Texts) -> String {
     let english = error.render().ansi().to_string();
     if texts.is_english() {
         return english;

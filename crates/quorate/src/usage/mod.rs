@@ -21,8 +21,8 @@ use ops::Failure;
 use wire::Note;
 
 use self::cluster_file::{Origin, Selection};
-use crate::cli::Cli;
-use crate::render::failure;
+use crate::cli::{self, Cli};
+use crate::render::{self, failure};
 use crate::{exit, output};
 
 /// Restores the hyphens before an option, which word processors and input methods turn into dashes.
@@ -59,6 +59,8 @@ pub fn command(texts: &Texts) -> Command {
 pub struct Invocation {
     pub cli: Cli,
     pub file: Option<Selection>,
+    /// An option such as `--list` makes the command read-only.
+    pub is_read_only: bool,
     is_json: bool,
 }
 
@@ -71,6 +73,12 @@ enum UsageError {
 /// Parses the arguments, or prints the usage error or the requested help.
 pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
     let result = resolve(command(texts), args, cluster_file::variable());
+    warn_about_language(result.as_ref().map_or_else(|_| crate::args::language(args), |it| it.cli.lang.clone()), texts);
+    if let Ok(Invocation { cli: Cli { command: cli::Command::Exec(exec), .. }, .. }) = &result
+        && let Some(note) = cluster_file::passed_to_remote_command(args, &exec.command, &exec.file)
+    {
+        render::warning(&note, texts);
+    }
     let is_json = match &result {
         Ok(invocation) => invocation.is_json,
         Err(UsageError::Syntax(error)) if !error.use_stderr() => {
@@ -88,7 +96,7 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
     result.map_err(|error| {
         match error {
             UsageError::Syntax(error) => {
-                let text = errors::format_error(&error, texts);
+                let text = errors::explain(error, args, texts);
                 eprint!("{text}");
                 let plain = anstream::adapter::strip_str(&text).to_string();
                 let problem = plain.split("\n\n").next().unwrap_or_default();
@@ -101,6 +109,15 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
     })
 }
 
+/// An unknown language falls back to English, which the operator may not read, so the warning is in both languages.
+fn warn_about_language(requested: Option<String>, texts: &Texts) {
+    let is_unknown = |it: &String| !["en", "zh"].iter().any(|known| it.to_lowercase().starts_with(known));
+    let Some(requested) = requested.filter(is_unknown) else { return };
+    for language in ["en", "zh-CN"] {
+        render::warning(&Note::new("language-unknown").with("value", &requested), &texts.in_language(language));
+    }
+}
+
 /// `variable` is the value of `QUORATE_FILE`.
 fn resolve(mut command: Command, args: &[OsString], variable: Option<PathBuf>) -> Result<Invocation, UsageError> {
     let mut matches = command.try_get_matches_from_mut(args).map_err(UsageError::Syntax)?;
@@ -109,8 +126,13 @@ fn resolve(mut command: Command, args: &[OsString], variable: Option<PathBuf>) -
         let command = cluster_file::with_default(definition(), &file.path);
         matches = command.try_get_matches_from(args).map_err(UsageError::Syntax)?;
     }
-    let is_json = levels(&matches).any(|level| matches!(level.try_get_one("json"), Ok(Some(&true))));
-    Ok(Invocation { cli: Cli::from_arg_matches_mut(&mut matches).map_err(UsageError::Syntax)?, file, is_json })
+    let has_flag = |id| levels(&matches).any(|level| matches!(level.try_get_one(id), Ok(Some(&true))));
+    let (is_json, is_read_only) = (has_flag("json"), has_flag("list") || has_flag("check"));
+    let mut cli = Cli::from_arg_matches_mut(&mut matches).map_err(UsageError::Syntax)?;
+    if let (cli::Command::Logs(logs), Some(Selection { origin: Origin::Component, .. })) = (&mut cli.command, &file) {
+        logs.component = None;
+    }
+    Ok(Invocation { cli, file, is_read_only, is_json })
 }
 
 /// The arguments of the binary, and then those of each subcommand.

@@ -69,24 +69,11 @@ fn every_command_with_a_result_takes_json() {
 
 #[test]
 fn every_command_that_changes_a_cluster_takes_yes() {
-    // `changes_cluster` covers these together with the other commands of their groups.
-    let read_only = [
-        "node list",
-        "node ok-to-stop",
-        "db status",
-        "db verify",
-        "db search",
-        "secret show",
-        "snapshot list",
-        "snapshot save",
-        "bootstrap status",
-        "bootstrap uploads",
-    ];
-    // It covers these only with some options, or not at all.
+    // `changes_cluster` covers these only with some options, or not at all.
     let also_changing = ["handover", "kubeconfig", "drill", "platform backup", "storage backup"];
     for (path, command) in leaves(&definition(), "").into_iter().filter(|(path, _)| !path.starts_with("lab")) {
         let changes = crate::changes_cluster(&parsed(&shortest_line(&path, &command)).cli.command);
-        let expected = (changes && !read_only.contains(&path.as_str())) || also_changing.contains(&path.as_str());
+        let expected = changes || also_changing.contains(&path.as_str());
         assert_eq!(has_option(&command, "yes"), expected, "{path}");
     }
 }

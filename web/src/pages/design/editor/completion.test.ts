@@ -21,9 +21,9 @@ const SCHEMA: Schema = {
 };
 
 /** `|` is the cursor. */
-function completeAt(text: string, explicit = true) {
+function completeAt(text: string, explicit = true, schema = SCHEMA) {
   const state = EditorState.create({ doc: text.replace('|', '') });
-  return complete(SCHEMA, new CompletionContext(state, text.indexOf('|'), explicit));
+  return complete(schema, new CompletionContext(state, text.indexOf('|'), explicit));
 }
 
 test.each([
@@ -48,6 +48,30 @@ test.each([
   ['unknown:\n  |', ''],
 ])('%j offers %j', (text, expected) => {
   expect((completeAt(text)?.options ?? []).map(({ label }) => label).join(' ')).toBe(expected);
+});
+
+const ALTERNATIVES: Schema = {
+  properties: {
+    image: {},
+    unit: {},
+    command: {},
+    from: { properties: { env: {}, file: {} }, maxProperties: 1 },
+    language: { type: ['string', 'null'], enum: ['en', 'zh-CN', null] },
+  },
+  oneOf: [{ required: ['image'] }, { required: ['unit'] }, { required: ['command'], not: { required: ['image'] } }],
+};
+
+test.each([
+  ['|', 'image unit command from language'],
+  ['unit: a\n|', 'from language'],
+  ['image: a\n|', 'command from language'],
+  ['image: a\nunit: a\n|', 'command from language'],
+  ['un|it: a', 'image unit command from language'],
+  ['from: { | }', 'env file'],
+  ['from: { env: A, | }', ''],
+  ['language: |', 'en zh-CN'],
+])('with alternatives, %j offers %j', (text, expected) => {
+  expect((completeAt(text, true, ALTERNATIVES)?.options ?? []).map(({ label }) => label).join(' ')).toBe(expected);
 });
 
 test('a key replaces the whole word, and gets a colon unless it has one', () => {

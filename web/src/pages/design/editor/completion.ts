@@ -11,6 +11,9 @@ export interface Schema {
   $ref?: string;
   anyOf?: Schema[];
   oneOf?: Schema[];
+  not?: Schema;
+  required?: string[];
+  maxProperties?: number;
   properties?: Record<string, Schema>;
   additionalProperties?: Schema | boolean;
   items?: Schema;
@@ -74,6 +77,17 @@ function child({ items, properties = {}, additionalProperties }: Schema, key: Pl
   return typeof additionalProperties === 'object' ? additionalProperties : undefined;
 }
 
+/** Whether a key can join the others without selecting a second alternative, such as a second database mode. */
+function admits({ oneOf = [], maxProperties = Infinity }: Schema, keys: string[], key: string) {
+  const others = keys.filter((each) => each !== CURSOR);
+  const matches = ({ required, not }: Schema, present: string[]): boolean =>
+    !!required?.every((each) => present.includes(each)) && !(not && matches(not, present));
+  const count = (present: string[]) => oneOf.filter((each) => matches(each, present)).length;
+  return (
+    !others.includes(key) && others.length < maxProperties && count([...others, key]) <= Math.max(1, count(others))
+  );
+}
+
 /** Drops Markdown's marks and the references to the documentation. Hard-wrapped lines are joined. */
 const plain = (description: string | undefined) =>
   description
@@ -105,8 +119,9 @@ export function complete(root: Schema, context: CompletionContext): CompletionRe
     variants(root, root),
   );
   const keyOptions = schemas
-    .flatMap((schema) => Object.entries(schema.properties ?? {}))
-    .filter(([label]) => keys && !keys.includes(label))
+    .flatMap((schema) =>
+      Object.entries(schema.properties ?? {}).filter(([label]) => keys && admits(schema, keys, label)),
+    )
     .map(([label, { description }]) => ({
       label,
       apply: after.startsWith(':') ? label : `${label}: `,
