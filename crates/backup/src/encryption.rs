@@ -55,12 +55,22 @@ pub const HEADER_BYTES: u64 = 8 << 10;
 
 /// Finds the key in `keys` (one per line) that decrypts the object that starts with `head`.
 pub fn find_decryption_key(head: &[u8], keys: &Secret) -> Option<Secret> {
+    key_lines(keys).find(|key| open_header(head, key).is_ok())
+}
+
+/// Whether no key could decrypt the object that starts with `head`, as opposed to none of `keys`.
+pub fn is_header_damaged(head: &[u8], keys: &Secret) -> bool {
+    key_lines(keys).any(|key| open_header(head, &key).is_err_and(|it| !matches!(it, age::DecryptError::NoMatchingKeys)))
+}
+
+fn key_lines(keys: &Secret) -> impl Iterator<Item = Secret> {
     let lines = keys.expose().lines().map(str::trim).filter(|l| l.starts_with("AGE-SECRET-KEY-"));
-    lines.map(|l| Secret::new(l.to_owned())).find(|key| {
-        let Ok(identity) = parse_identity(key) else { return false };
-        let decryptor = age::Decryptor::new_buffered(head);
-        decryptor.is_ok_and(|d| d.decrypt(std::iter::once(&identity as &dyn age::Identity)).is_ok())
-    })
+    lines.map(|l| Secret::new(l.to_owned()))
+}
+
+fn open_header(head: &[u8], key: &Secret) -> Result<(), age::DecryptError> {
+    let identity = parse_identity(key).map_err(|_| age::DecryptError::NoMatchingKeys)?;
+    age::Decryptor::new_buffered(head)?.decrypt(std::iter::once(&identity as &dyn age::Identity)).map(drop)
 }
 
 /// The first private key in a text, without comments or other lines.
@@ -306,6 +316,16 @@ mod tests {
         let digest =
             <Sha256 as sha2::Digest>::digest(archive).iter().map(|byte| format!("{byte:02x}")).collect::<String>();
         assert_eq!(digest, "6c02b89cceb590978ecc5025ef7491b45e8ef4bc1e2a403d1cae67fac0beb61a");
+    }
+
+    #[test]
+    fn a_damaged_header_is_distinguished_from_another_key() {
+        let key = new_identity();
+        let object = encrypted(b"row", "base/x.age", &key);
+        assert!(!is_header_damaged(&object, &key) && !is_header_damaged(&object, &new_identity()));
+        for head in [&b""[..], &object[..60], &object[1..], &[0; 500]] {
+            assert!(is_header_damaged(head, &key));
+        }
     }
 
     #[test]

@@ -4,6 +4,7 @@
 //! files/20261120T023000Z-node2-5f0c91d27a3be846.begun      exists while the backup runs
 //! files/20261120T023000Z-node2-5f0c91d27a3be846.age        an encrypted tar archive; appears when it is complete
 //! files/20261120T023000Z-node2-5f0c91d27a3be846.verified   the result of its verification
+//! files/20261120T023000Z-node2-5f0c91d27a3be846.failed     it was found damaged, even if it was verified earlier
 //! ```
 
 use std::collections::BTreeSet;
@@ -17,6 +18,7 @@ pub const PREFIX: &str = "files/";
 pub const BEGUN_SUFFIX: &str = "begun";
 pub const ARCHIVE_SUFFIX: &str = "age";
 pub const VERIFIED_SUFFIX: &str = "verified";
+pub const FAILED_SUFFIX: &str = "failed";
 /// File backups are full copies, so a shorter schedule counts as daily. Only the schedule's timer starts one, and it
 /// skips its turn within half this interval of the last. An hourly schedule therefore yields two backups a day.
 const MIN_INTERVAL_S: u64 = 86_400;
@@ -39,6 +41,7 @@ pub struct FileBackups {
     pub begun: BTreeSet<Snapshot>,
     pub complete: BTreeSet<Snapshot>,
     pub verified: BTreeSet<Snapshot>,
+    pub damaged: BTreeSet<Snapshot>,
 }
 
 impl FileBackups {
@@ -52,7 +55,9 @@ impl FileBackups {
                 .collect()
         };
         let archives = of_kind(ARCHIVE_SUFFIX);
-        Self { begun: of_kind(BEGUN_SUFFIX), verified: &of_kind(VERIFIED_SUFFIX) & &archives, complete: archives }
+        let damaged = &of_kind(FAILED_SUFFIX) & &archives;
+        let verified = &(&of_kind(VERIFIED_SUFFIX) & &archives) - &damaged;
+        Self { begun: of_kind(BEGUN_SUFFIX), verified, damaged, complete: archives }
     }
 
     pub fn latest_verified(&self, cluster: &str) -> Option<&Snapshot> {
@@ -67,11 +72,7 @@ impl FileBackups {
 
     /// This cluster's backups to delete. An unverified backup never causes the deletion of a verified one.
     pub fn expired(&self, keep: Retention, cluster: &str, now_s: i64) -> Vec<Snapshot> {
-        let expired_among = |backups: &BTreeSet<Snapshot>| -> BTreeSet<Snapshot> {
-            let backups: Vec<_> = backups.iter().cloned().collect();
-            snapshot::expired(keep, &backups, cluster, now_s).into_iter().cloned().collect()
-        };
-        expired_among(&self.verified).into_iter().chain(&expired_among(&self.complete) - &self.verified).collect()
+        snapshot::expired_preferring(keep, &self.verified, &self.complete, cluster, now_s)
     }
 }
 
@@ -108,6 +109,14 @@ mod tests {
         assert_eq!(expired.iter().map(|backup| backup.taken_s / DAY).collect::<Vec<_>>(), [2, 4]);
         assert_eq!(all.latest_verified("own").unwrap().taken_s, 3 * DAY);
         assert_eq!(file_backups(&[(1, "own", &[VERIFIED_SUFFIX])]).latest_verified("own"), None, "its archive is gone");
+    }
+
+    #[test]
+    fn a_damaged_backup_is_not_verified_and_displaces_no_intact_one() {
+        let damaged = &[ARCHIVE_SUFFIX, VERIFIED_SUFFIX, FAILED_SUFFIX][..];
+        let all = file_backups(&[(1, "own", &damaged[..2]), (2, "own", damaged)]);
+        assert_eq!(all.latest_verified("own").unwrap().taken_s, DAY);
+        assert_eq!(all.expired(Retention { daily: 1, weekly: 0 }, "own", 9 * DAY), []);
     }
 
     #[test]

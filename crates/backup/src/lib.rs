@@ -16,7 +16,7 @@ pub mod sets;
 pub mod snapshot;
 
 pub use freshness::{Freshness, binlogs_stale_since, freshness};
-pub use names::{BackupName, Binlog, format_timestamp, parse_timestamp};
+pub use names::{BackupName, Binlog, damage_marker, format_timestamp, parse_timestamp};
 pub use ownership::{Ownership, cluster_id, latest_backup};
 pub use recovery_target::{format_time, parse_until};
 pub use replay::{UnreachableTarget, gap_after, latest_recoverable_time, select_binlogs, unrecoverable_periods};

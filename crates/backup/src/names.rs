@@ -4,7 +4,7 @@
 //! base/20261120T023000Z-node2.age            the output of mariabackup
 //! base/20261120T023000Z-node2.json           its record, written last
 //! base/20261120T023000Z-node2.verified       the result of a successful test restore
-//! base/20261120T023000Z-node2.failed         a test restore found it damaged
+//! base/20261120T023000Z-node2.failed         it was found damaged, even if it was verified earlier
 //! base/20261120T023000Z-node2.begun          its cluster ID; exists during creation and deletion
 //! binlog/node2/20261120T023000Z-20261120T023500Z-000017-5f0c91d27a3be846.age     ends with the cluster ID
 //! ```
@@ -22,6 +22,11 @@ pub fn format_timestamp(at_s: i64) -> String {
 pub fn parse_timestamp(text: &str) -> Option<i64> {
     let format = format_description!("[year][month][day]T[hour][minute][second]Z");
     PrimitiveDateTime::parse(text, format).ok().map(|t| t.assume_utc().unix_timestamp())
+}
+
+/// The object that marks an encrypted backup of any kind as damaged.
+pub fn damage_marker(object: &str) -> String {
+    format!("{}.failed", object.strip_suffix(".age").unwrap_or(object))
 }
 
 /// A backup's start time and host.

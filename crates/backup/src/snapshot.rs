@@ -3,8 +3,11 @@
 //!
 //! ```text
 //! etcd/20261120T023000Z-node2-5f0c91d27a3be846.age     time, host and cluster ID
+//! etcd/20261120T023000Z-node2-5f0c91d27a3be846.failed  it was found damaged
 //! kubernetes/…                                         the same for Kubernetes' etcd; `.pki` has its CAs
 //! ```
+
+use std::collections::BTreeSet;
 
 use sha2::{Digest, Sha256};
 use wire::backup::Retention;
@@ -88,6 +91,21 @@ pub fn expired<'s>(keep: Retention, all: &'s [Snapshot], cluster: &str, now_s: i
     };
     let kept = [last_of(keep.daily.max(1), day), last_of(keep.weekly, week)].concat();
     newest_first.iter().copied().filter(|s| now_s - s.taken_s >= MIN_RETENTION_S && !kept.contains(s)).collect()
+}
+
+/// Like [`expired`], but a snapshot that is not among the `reliable` ones never causes the deletion of one that is.
+pub fn expired_preferring(
+    keep: Retention,
+    reliable: &BTreeSet<Snapshot>,
+    all: &BTreeSet<Snapshot>,
+    cluster: &str,
+    now_s: i64,
+) -> Vec<Snapshot> {
+    let expired_among = |snapshots: &BTreeSet<Snapshot>| -> BTreeSet<Snapshot> {
+        let snapshots: Vec<_> = snapshots.iter().cloned().collect();
+        expired(keep, &snapshots, cluster, now_s).into_iter().cloned().collect()
+    };
+    expired_among(reliable).into_iter().chain(&expired_among(all) - reliable).collect()
 }
 
 /// Verifies that a snapshot is intact: etcd appends the SHA-256 digest of its content.

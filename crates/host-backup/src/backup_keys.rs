@@ -2,21 +2,29 @@
 
 use std::io::Read;
 
-use backup::{BackupName, encryption};
+use backup::BackupName;
+use backup::encryption::{self, EncryptionError};
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
 use wire::backup::BackupRecord;
 
 use super::context::Context;
+use super::encrypted_objects::encryption_error;
 
 /// Finds the key in `keys` that decrypts this backup.
 pub(super) fn find_backup_key(context: &Context, name: &BackupName, keys: &Secret) -> Result<Secret, Error> {
     // Report an invalid key as invalid, not as the wrong key.
     encryption::recipient(keys).map_err(|_| Error::Noted(Note::new("backup-identity")))?;
-    find_object_key(context, &name.object_name("age"), keys)?.ok_or_else(|| {
-        let note = Note::new("backup-other-key").with("backup", name);
-        Error::Noted(note.with("target", context.target.to_string()))
+    require_key(context, &name.to_string(), &name.object_name("age"), keys)
+}
+
+/// Finds the key in `keys` that decrypts the object of a backup of any kind.
+pub(super) fn require_key(context: &Context, name: &str, object: &str, keys: &Secret) -> Result<Secret, Error> {
+    let head = read_header(context, object)?;
+    encryption::find_decryption_key(&head, keys).ok_or_else(|| match encryption::is_header_damaged(&head, keys) {
+        true => encryption_error(context, object, EncryptionError::Tampered),
+        false => Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", &context.target)),
     })
 }
 
@@ -42,8 +50,7 @@ pub(super) fn adopt_legacy_backups(context: &Context, identity: &Secret) -> Resu
         let Some(name) = BackupName::parse(&listed.record.name) else { continue };
         if find_object_key(context, &name.object_name("age"), identity)?.is_some() {
             let record = BackupRecord { cluster: Some(cluster.clone()), ..listed.record };
-            let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Other(e.to_string()))?;
-            context.target.put(&name.object_name("json"), &bytes)?;
+            context.put_json(&name.object_name("json"), &record)?;
         }
     }
     Ok(())

@@ -8,14 +8,16 @@ use std::path::Path;
 use backup::{BackupName, Binlog, Ownership};
 use host_system::Error;
 use rustix::fs::{FlockOperation, flock};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 use wire::Note;
 use wire::backup::{
     BackupConfig, BackupRecord, BackupStatus, CONFIG_PATH, CREDENTIALS_PATH, Credentials, FailedVerification,
-    ListedBackup, STATUS_PATH, Verification,
+    ListedBackup, STATUS_PATH,
 };
 
 use super::target::Target;
+use super::{damage, now_s};
 
 /// Records are a few hundred bytes.
 const MAX_RECORD_BYTES: u64 = 64 << 10;
@@ -54,8 +56,8 @@ impl Context {
     /// Every complete backup, oldest first.
     pub fn backups(&self) -> Result<Vec<ListedBackup>, Error> {
         let objects = self.target.list("base/")?;
-        let verified: BTreeSet<BackupName> = backups_with(&objects, "verified").collect();
-        let failed: BTreeSet<BackupName> = backups_with(&objects, "failed").collect();
+        let [archives, verified, failed] =
+            ["age", "verified", "failed"].map(|kind| BTreeSet::from_iter(backups_with(&objects, kind)));
         let mut backups = Vec::new();
         for name in backups_with(&objects, "json") {
             // A damaged record is not treated as a backup.
@@ -63,16 +65,23 @@ impl Context {
             if record.name != name.to_string() {
                 continue;
             }
-            let verified =
-                verified.contains(&name).then(|| self.read_json::<Verification>(&name.object_name("verified")));
-            let failed =
-                failed.contains(&name).then(|| self.read_json::<FailedVerification>(&name.object_name("failed")));
+            let archive = name.object_name("age");
+            let failed = match archives.contains(&name) {
+                true => failed.contains(&name).then(|| damage::read(self, &archive)).flatten(),
+                false => Some(self.missing(&archive)),
+            };
+            let is_verified = verified.contains(&name) && failed.is_none();
+            let verified = is_verified.then(|| self.read_json(&name.object_name("verified")).ok()).flatten();
             let of_another = !self.ownership(false).may_own(&record);
-            let (verified, failed) = (verified.and_then(Result::ok), failed.and_then(Result::ok));
             backups.push(ListedBackup { record, verified, failed, reaches_s: None, of_another });
         }
         backups.sort_by_key(|b| b.record.begun_s);
         Ok(backups)
+    }
+
+    fn missing(&self, object: &str) -> FailedVerification {
+        let why = Note::new("backup-object-missing").with("object", object).with("target", &self.target);
+        FailedVerification { host: self.config.host.clone(), at_s: now_s(), why }
     }
 
     /// The start times of this cluster's complete and running backups.
@@ -106,7 +115,11 @@ impl Context {
         Ok(self.target.list("binlog/")?.iter().filter_map(|o| Binlog::from_object_name(o)).collect())
     }
 
-    fn read_json<T: DeserializeOwned>(&self, object: &str) -> Result<T, Error> {
+    pub fn put_json(&self, object: &str, value: &impl Serialize) -> Result<(), Error> {
+        self.target.put(object, &serde_json::to_vec_pretty(value).map_err(|e| Error::Other(e.to_string()))?)
+    }
+
+    pub fn read_json<T: DeserializeOwned>(&self, object: &str) -> Result<T, Error> {
         let bytes = self.target.get(object, MAX_RECORD_BYTES)?;
         serde_json::from_slice(&bytes).map_err(|e| Error::Other(format!("{object} is damaged: {e}")))
     }

@@ -10,7 +10,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use backup::encryption::{self, EncryptionError, ObjectEncryptor};
-use backup::files::{ARCHIVE_SUFFIX, BEGUN_SUFFIX, FileBackups, PREFIX, VERIFIED_SUFFIX, object_name};
+use backup::files::{ARCHIVE_SUFFIX, BEGUN_SUFFIX, FAILED_SUFFIX, FileBackups, PREFIX, VERIFIED_SUFFIX, object_name};
 use backup::snapshot::Snapshot;
 use host_system::command::ChildProcess;
 use host_system::shared_mount::PROBE_INTERVAL;
@@ -24,7 +24,7 @@ use wire::{Note, code};
 use super::context::Context;
 use super::encrypted_objects::encryption_error;
 use super::progress::{self, ProgressWriter};
-use super::{backup_keys, backup_sets, now_s, tar};
+use super::{backup_keys, backup_sets, damage, now_s, tar};
 
 /// The prefix of a restore's temporary directory in the storage root. The host's name follows.
 const EXTRACT_DIR_PREFIX: &str = ".quorate.restoring-";
@@ -45,11 +45,11 @@ pub(super) fn list_stored(context: &Context) -> Result<FileBackups, Error> {
 
 pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
     let stored = list_stored(context)?;
-    Ok(stored
-        .complete
-        .iter()
-        .map(|backup| to_listed(context, backup, verification(context, &stored, backup)))
-        .collect())
+    let listed = |backup: &Snapshot| {
+        let failed = stored.damaged.get(backup).and_then(|it| damage::read(context, &object_name(it, ARCHIVE_SUFFIX)));
+        ListedFiles { failed, ..to_listed(context, backup, verification(context, &stored, backup)) }
+    };
+    Ok(stored.complete.iter().map(listed).collect())
 }
 
 fn verification(context: &Context, stored: &FileBackups, backup: &Snapshot) -> Option<FilesVerification> {
@@ -65,6 +65,7 @@ fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerific
         begun_s: backup.taken_s,
         of_another: backup.cluster != context.cluster_id(),
         verified,
+        failed: None,
     }
 }
 
@@ -134,7 +135,8 @@ pub(super) fn take(
     let in_sets = backup_sets::referenced_backups(context, |set| set.files)?;
     let outdated = self::list_stored(context)?.expired(context.config.keep, context.cluster_id(), now_s());
     for old in outdated.into_iter().filter(|old| !in_sets.contains(&old.name())) {
-        [VERIFIED_SUFFIX, ARCHIVE_SUFFIX].iter().try_for_each(|kind| target.remove(&object_name(&old, kind)))?;
+        let kinds = [VERIFIED_SUFFIX, ARCHIVE_SUFFIX, FAILED_SUFFIX];
+        kinds.iter().try_for_each(|kind| target.remove(&object_name(&old, kind)))?;
     }
     Ok(to_listed(context, &new, verified))
 }
@@ -233,7 +235,7 @@ fn read_back(
         let size = |line: String| line.split_whitespace().nth(2).and_then(|size| size.parse().ok()).unwrap_or(0);
         lines.map(size).fold((0u64, 0u64), |(entries, sum), size| (entries + 1, sum.saturating_add(size)))
     });
-    let bytes = pipe_into_tar(context, backup, identity, tar)?;
+    let bytes = record_damage(context, backup, pipe_into_tar(context, backup, identity, tar))?;
     let (entries, sizes) = counted.join().unwrap_or_default();
     // The root directory and the list of missed paths are not user files. A sparse file is listed with its apparent
     // size.
@@ -246,12 +248,15 @@ fn read_back(
 
 /// The backup with this name, and the one of `keys` that decrypts it.
 fn find_with_key(context: &Context, name: &str, keys: &Secret) -> Result<(Snapshot, Secret), Error> {
-    let note = |code: &str| Error::Noted(Note::new(code).with("backup", name).with("target", &context.target));
-    let backup =
-        list_stored(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
-    let identity = backup_keys::find_object_key(context, &object_name(&backup, ARCHIVE_SUFFIX), keys)?
-        .ok_or_else(|| note("backup-other-key"))?;
+    let unknown = || Error::Noted(Note::new("files-unknown").with("backup", name).with("target", &context.target));
+    let backup = list_stored(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(unknown)?;
+    let identity = backup_keys::require_key(context, name, &object_name(&backup, ARCHIVE_SUFFIX), keys)
+        .or_else(|error| record_damage(context, &backup, Err(error)))?;
     Ok((backup, identity))
+}
+
+fn record_damage<T>(context: &Context, backup: &Snapshot, outcome: Result<T, Error>) -> Result<T, Error> {
+    damage::record(context, &object_name(backup, ARCHIVE_SUFFIX), backup.cluster == context.cluster_id(), outcome)
 }
 
 /// Reads a whole backup, and returns its number of entries and its size. The storage need not be mounted.

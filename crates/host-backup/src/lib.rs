@@ -12,6 +12,7 @@ mod catch_up;
 mod check;
 mod context;
 mod copy;
+mod damage;
 mod delegation;
 mod encrypted_objects;
 mod etcd_marker;

@@ -64,12 +64,18 @@ fn probe_status_file(
         None => status.gone.clone(),
     };
     let status = BackupStatus { gone, ..status };
-    let result = evaluate(&status, time::OffsetDateTime::now_utc().unix_timestamp());
+    let result = report_damage(evaluate(&status, time::OffsetDateTime::now_utc().unix_timestamp()), &status);
     let result =
         [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(result, host_system::transfer::add_progress);
     let full = directory.filter(|d| is_visible(d) && host_system::disk::is_full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
     ProbeResult { note: full.or(result.note.clone()), ..result }
+}
+
+/// Damage is a warning while an earlier backup is recent enough. It also explains why the target has no backups left.
+fn report_damage(result: ProbeResult, status: &BackupStatus) -> ProbeResult {
+    let is_explained = result.note.as_ref().is_none_or(|note| note.code.ends_with("backups-lost"));
+    ProbeResult { note: status.damaged.clone().filter(|_| is_explained).or(result.note.clone()), ..result }
 }
 
 fn is_visible(directory: &Path) -> bool {
@@ -214,6 +220,16 @@ mod tests {
             [true, false, false]
         );
         assert_eq!([&new, &files].map(|status| evaluate_files(status, 100, 1000).ok), [true, false]);
+    }
+
+    #[test]
+    fn a_damaged_backup_is_reported_and_fails_the_probe_if_no_other_remains() {
+        for (database_history, passes) in [(BackupHistory::Recorded, true), (BackupHistory::Lost, false)] {
+            let damaged = Some(Note::new("backup-damaged"));
+            let status = BackupStatus { since_s: 990, database_history, damaged, ..BackupStatus::default() };
+            let result = report_damage(evaluate_database(&status, 100, Some(60), 1000), &status);
+            assert_eq!((result.ok, result.note), (passes, status.damaged));
+        }
     }
 
     #[test]

@@ -3,19 +3,19 @@
 use std::time::Instant;
 
 use backup::{BackupName, Binlog, UnreachableTarget, encryption};
-use host_database::mariadb::time_zone;
+use host_database::mariadb::{Session, time_zone};
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
-use wire::backup::{BackupRecord, DataAge, Load, RecoveryTarget, RestoreResult};
+use wire::backup::{BackupRecord, DataAge, ListedBackup, Load, RecoveryTarget, RestoreResult};
 
 use super::context::Context;
 use super::progress::{self, ProgressWriter};
 use super::scratch::ScratchServer;
 use super::table_swap::LoadRequest;
 use super::{
-    accounts, backup_keys, check, encrypted_objects, live_server, load, load_cleanup, now_s, replay, safety_backup,
-    ship, table_list,
+    accounts, backup_keys, check, damage, encrypted_objects, live_server, load, load_cleanup, now_s, replay,
+    safety_backup, ship, status, table_list, take,
 };
 
 /// A test restore applies at most this many logs of 128 MiB. It only checks that they continue from the backup, and
@@ -47,7 +47,28 @@ pub(super) fn restore(
     identity: &Secret,
     load: Option<(&Load, bool)>,
 ) -> Result<RestoreResult, Error> {
-    run(context, &RestoreJob { backup: name, until, keys: identity, load, is_test: false })
+    let restored = run(context, &RestoreJob { backup: name, until, keys: identity, load, is_test: false })?;
+    if load.is_none()
+        && let Err(error) = mark_verified(context, &restored)
+    {
+        tracing::warn!(%error, "cannot record the verification");
+    }
+    Ok(restored)
+}
+
+/// An earlier verification is kept: a later time would clear the warning about a failed scheduled backup.
+fn mark_verified(context: &Context, restored: &RestoreResult) -> Result<(), Error> {
+    let (name, listed) = context.find_backup(&restored.backup)?;
+    if listed.verified.is_some() || listed.of_another {
+        return Ok(());
+    }
+    take::store_verification(context, &name, restored)?;
+    status::update(context, |_| ())
+}
+
+fn find_key(context: &Context, name: &BackupName, listed: &ListedBackup, keys: &Secret) -> Result<Secret, Error> {
+    backup_keys::find_backup_key(context, name, keys)
+        .or_else(|error| damage::record(context, &name.object_name("age"), !listed.of_another, Err(error)))
 }
 
 /// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
@@ -59,7 +80,7 @@ pub(super) fn precheck(
     will_promote: bool,
 ) -> Result<Option<DataAge>, Error> {
     let (parsed, listed) = context.find_backup(&request.backup)?;
-    backup_keys::find_backup_key(context, &parsed, keys)?;
+    find_key(context, &parsed, &listed, keys)?;
     load::precheck(&request.load, will_promote)?;
     if load_cleanup::can_be_completed(&mut live_server::session()?, request)? {
         return Ok(None);
@@ -95,7 +116,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<RestoreResult, Error> 
     let started = Instant::now();
     let RestoreJob { backup: name, until, keys, load: wanted, is_test: trial } = *job;
     let (parsed, listed) = context.find_backup(name)?;
-    let identity = &backup_keys::find_backup_key(context, &parsed, keys)?;
+    let identity = &find_key(context, &parsed, &listed, keys)?;
     let request = wanted.map(|(load, will_promote)| {
         (LoadRequest { backup: name.to_owned(), until: until.clone(), load: load.clone() }, will_promote)
     });
@@ -131,29 +152,16 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<RestoreResult, Error> 
     };
 
     let scratch = ScratchServer::new(listed.record.raw_bytes)?;
-    progress::start_stage_with_total("unpack", listed.record.raw_bytes);
-    let mut unpacking = scratch.unpack()?;
-    let mut input = unpacking.stdin().ok_or_else(|| Error::Other("cannot open the stdin of mbstream".to_owned()))?;
     let object = parsed.object_name("age");
-    let opened = encryption::decrypt(context.target.read(&object)?, &object, identity, &mut ProgressWriter(&mut input));
-    drop(input);
-    match (opened, unpacking.wait_checked()) {
-        // If mbstream fails, the pipe breaks, and its own error is the cause.
-        (Err(encryption::EncryptionError::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => {
-            return Err(error);
-        }
-        (Err(error), _) => return Err(encrypted_objects::encryption_error(context, &object, error)),
-        (Ok(_), ended) => ended?,
-    }
-    progress::start_stage("prepare");
-    let mut session = scratch.start()?;
-    if listed.record.canary {
-        check::require_canary(&mut session, name)?;
-    }
-    progress::start_stage("replay");
-    let (reached, logs_read) = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
-    progress::start_stage("check");
-    let checked = check::check(&mut session)?;
+    let restore_and_check = || {
+        let mut session = unpack_and_start(context, &scratch, (&object, &listed.record), identity)?;
+        progress::start_stage("replay");
+        let replayed = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
+        progress::start_stage("check");
+        Ok((check::check(&mut session)?, replayed, session))
+    };
+    let (checked, (reached, logs_read), mut session) =
+        damage::record(context, &object, !listed.of_another, restore_and_check())?;
     let mut restored = RestoreResult {
         backup: name.to_owned(),
         host: context.config.host.clone(),
@@ -181,6 +189,33 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<RestoreResult, Error> 
     progress::start_stage("remove");
     drop((session, scratch));
     Ok(with_duration(restored))
+}
+
+fn unpack_and_start(
+    context: &Context,
+    scratch: &ScratchServer,
+    (object, record): (&str, &BackupRecord),
+    identity: &Secret,
+) -> Result<Session, Error> {
+    progress::start_stage_with_total("unpack", record.raw_bytes);
+    let mut unpacking = scratch.unpack()?;
+    let mut input = unpacking.stdin().ok_or_else(|| Error::Other("cannot open the stdin of mbstream".to_owned()))?;
+    let opened = encryption::decrypt(context.target.read(object)?, object, identity, &mut ProgressWriter(&mut input));
+    drop(input);
+    match (opened, unpacking.wait_checked()) {
+        // If mbstream fails, the pipe breaks, and its own error is the cause.
+        (Err(encryption::EncryptionError::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => {
+            return Err(error);
+        }
+        (Err(error), _) => return Err(encrypted_objects::encryption_error(context, object, error)),
+        (Ok(_), ended) => ended?,
+    }
+    progress::start_stage("prepare");
+    let mut session = scratch.start()?;
+    if record.canary {
+        check::require_canary(&mut session, &record.name)?;
+    }
+    Ok(session)
 }
 
 fn unreachable_target_error(record: &BackupRecord, until: &RecoveryTarget, gap: UnreachableTarget) -> Error {

@@ -1,9 +1,10 @@
 //! Takes and decrypts etcd snapshots, which are stored at the backup target.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use backup::snapshot::{Snapshot, expired, folder, is_due};
+use backup::damage_marker;
+use backup::snapshot::{Snapshot, expired_preferring, folder, is_due};
 use host_system::Error;
 use secret::Secret;
 use wire::Note;
@@ -13,21 +14,43 @@ use wire::etcd::snapshot::{EtcdInstance, SnapshotReply};
 use wire::kubernetes::{PKI, SNAPSHOT_PKI_FILES, pki_file};
 
 use super::context::{self, Context};
-use super::{backup_keys, backup_sets, encrypted_objects, now_s, status};
+use super::{backup_keys, backup_sets, damage, encrypted_objects, now_s, status};
 
-/// Every snapshot at the target, oldest first.
-fn list_stored(context: &Context, instance: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
-    let mut all: Vec<_> =
-        context.target.list(folder(instance))?.iter().filter_map(|o| Snapshot::from_object_name(instance, o)).collect();
-    all.sort();
-    Ok(all)
+/// The snapshots at the target, oldest first.
+struct Stored {
+    all: BTreeSet<Snapshot>,
+    /// Those that have not been found damaged.
+    intact: BTreeSet<Snapshot>,
+}
+
+impl Stored {
+    fn list(context: &Context, instance: EtcdInstance) -> Result<Self, Error> {
+        let objects = BTreeSet::from_iter(context.target.list(folder(instance))?);
+        let all: BTreeSet<_> = objects.iter().filter_map(|o| Snapshot::from_object_name(instance, o)).collect();
+        let intact = all.iter().filter(|it| !objects.contains(&damage_marker(&it.object_name(instance))));
+        Ok(Self { intact: intact.cloned().collect(), all })
+    }
+
+    fn latest_intact_s(&self, cluster: &str) -> Option<i64> {
+        self.intact.iter().rfind(|it| it.cluster == cluster).map(|it| it.taken_s)
+    }
 }
 
 pub(super) fn list(context: &Context, instance: EtcdInstance) -> Result<Vec<ListedSnapshot>, Error> {
-    let cluster_id = context.credentials.cluster.as_deref().unwrap_or_default();
-    let to_listed =
-        |s: Snapshot| ListedSnapshot { name: s.name(), taken_s: s.taken_s, of_another: s.cluster != cluster_id };
-    Ok(list_stored(context, instance)?.into_iter().map(to_listed).collect())
+    let Stored { all, intact } = Stored::list(context, instance)?;
+    let to_listed = |s: Snapshot| ListedSnapshot {
+        name: s.name(),
+        taken_s: s.taken_s,
+        of_another: s.cluster != context.cluster_id(),
+        failed: (!intact.contains(&s)).then(|| damage::read(context, &s.object_name(instance))).flatten(),
+    };
+    Ok(all.into_iter().map(to_listed).collect())
+}
+
+pub(super) fn damage_warning(context: &Context, instance: EtcdInstance) -> Option<Note> {
+    let (stored, cluster) = (Stored::list(context, instance).ok()?, context.cluster_id());
+    let damaged = stored.all.difference(&stored.intact).filter(|it| it.cluster == cluster);
+    damage::warning("etcd", damaged.map(|it| (it.taken_s, it.name())), stored.latest_intact_s(cluster))
 }
 
 /// Takes a snapshot of each etcd cluster if it is this host's turn, and applies retention.
@@ -56,8 +79,8 @@ pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Re
     // Two snapshots in the same second would write to the same file.
     let _lock = context::lock_archiving()?;
     let (config, now_s) = (&context.config, now_s());
-    let present = list_stored(context, instance)?;
-    let latest_s = present.iter().filter(|s| s.cluster == *cluster).map(|s| s.taken_s).max();
+    let present = Stored::list(context, instance)?;
+    let latest_s = present.latest_intact_s(cluster);
     let mut expected_since_s = now_s;
     status::update(context, |status| {
         expected_since_s = latest_time_mut(status, instance).unwrap_or(now_s);
@@ -95,11 +118,15 @@ pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Re
     super::record_history(Note::new("history-snapshot").with("name", new.name()));
     let in_sets =
         if has_kubernetes { backup_sets::referenced_backups(context, |set| Some(set.snapshot))? } else { vec![] };
-    for old in expired(config.keep, &present, cluster, now_s).into_iter().filter(|old| !in_sets.contains(&old.name())) {
+    let expired = expired_preferring(config.keep, &present.intact, &present.all, cluster, now_s);
+    for old in expired.iter().filter(|old| !in_sets.contains(&old.name())) {
         if has_kubernetes && has_pki_bundle(context, old)? {
             context.target.remove(&old.ca_object_name())?;
         }
         context.target.remove(&old.object_name(instance))?;
+        if !present.intact.contains(old) {
+            context.target.remove(&damage_marker(&old.object_name(instance)))?;
+        }
     }
     status::update(context, |status| *latest_time_mut(status, instance) = Some(now_s))
 }
@@ -129,7 +156,7 @@ fn has_pki_bundle(context: &Context, snapshot: &Snapshot) -> Result<bool, Error>
 }
 
 fn find(context: &Context, instance: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
-    list_stored(context, instance)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
+    Stored::list(context, instance)?.all.into_iter().find(|s| s.name() == name).ok_or_else(|| {
         Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
     })
 }
@@ -140,9 +167,7 @@ fn decrypt_into(
     identity: &Secret,
     output: &mut impl Write,
 ) -> Result<(), Error> {
-    let identity = backup_keys::find_object_key(context, object, identity)?.ok_or_else(|| {
-        Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
-    })?;
+    let identity = backup_keys::require_key(context, name, object, identity)?;
     let opened = backup::encryption::decrypt(context.target.read(object)?, object, &identity, output);
     opened.map(drop).map_err(|error| encrypted_objects::encryption_error(context, object, error))
 }
@@ -150,8 +175,11 @@ fn decrypt_into(
 /// Decrypts a snapshot, and keeps it on this host until it has been transferred.
 pub fn open(instance: EtcdInstance, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
-    let object = find(&context, instance, name)?.object_name(instance);
-    host_etcd::snapshot::stage(|file| decrypt_into(&context, (name, &object), identity, file))
+    let snapshot = find(&context, instance, name)?;
+    let (object, is_own) = (snapshot.object_name(instance), snapshot.cluster == context.cluster_id());
+    host_etcd::snapshot::stage(|file| {
+        damage::record(&context, &object, is_own, decrypt_into(&context, (name, &object), identity, file))
+    })
 }
 
 /// Decrypts the CAs that are stored next to a Kubernetes snapshot.

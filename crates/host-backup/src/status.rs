@@ -6,10 +6,11 @@ use std::path::Path;
 
 use host_system::{Error, store};
 use wire::backup::{BackupHistory, BackupRecord, BackupStatus, FailedBackup, STATUS_PATH};
+use wire::etcd::snapshot::EtcdInstance;
 
 use super::context::{self, Context};
 use super::etcd_marker::Marker;
-use super::{files, now_s};
+use super::{damage, files, now_s, snapshots};
 
 fn read() -> Option<BackupStatus> {
     host_system::json_file::read(STATUS_PATH)
@@ -66,12 +67,15 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     } else {
         shared_files.merge_from_etcd(status.files_history)
     };
-    let mut latest = None;
+    let (mut latest, mut damaged) = (None, None);
     match context.backups() {
         Ok(mut backups) => {
             // A backup without a cluster ID that predates this host's configuration is another cluster's.
             let is_own = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
-            backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && is_own(&b.record));
+            backups.retain(|b| !b.of_another && !b.record.without_primary && is_own(&b.record));
+            let reliable_s = backups.iter().filter(|b| b.verified.is_some()).map(|b| b.record.begun_s).max();
+            let failed = backups.extract_if(.., |b| b.failed.is_some()).map(|b| (b.record.begun_s, b.record.name));
+            damaged = damage::warning("db", failed, reliable_s).filter(|_| !status.snapshots_alone);
             status.latest_s = backups.iter().map(|b| b.record.ended_s).max();
             status.database_history = database.update_after_listing(status.database_history, status.latest_s.is_some());
             let verified_s = backups.iter().filter_map(|b| Some(b.verified.as_ref()?.at_s)).max();
@@ -96,7 +100,12 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
         status.files_awaited = latest_s.is_none() && (status.files_awaited || status.files_s.is_none());
         status.files_s = latest_s.or(status.files_s).or(Some(now_s()));
         status.files_failed.take_if(|failed| latest_s >= Some(failed.at_s));
+        let failed = present.damaged.iter().filter(|it| it.cluster == context.cluster_id());
+        damaged = damaged.or_else(|| damage::warning("files", failed.map(|it| (it.taken_s, it.name())), latest_s));
     }
+    let snapshots = [(EtcdInstance::Cluster, status.etcd_s), (EtcdInstance::Kubernetes, status.kubernetes_s)];
+    let mut configured = snapshots.into_iter().filter(|(_, at_s)| at_s.is_some());
+    status.damaged = damaged.or_else(|| configured.find_map(|(it, _)| snapshots::damage_warning(context, it)));
     status.gone = context.target.unavailable_reason();
     status.place = context.target.existing_directory().or(status.place);
     let path = Path::new(STATUS_PATH);

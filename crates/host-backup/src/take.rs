@@ -11,7 +11,7 @@ use host_system::Error;
 use host_system::command::ChildProcess;
 use secret::Secret;
 use wire::Note;
-use wire::backup::{BackupRecord, FailedVerification, ListedBackup, Verification};
+use wire::backup::{BackupRecord, ListedBackup, RestoreResult, Verification};
 use wire::transfer::Kind;
 
 use super::catch_up::Completeness;
@@ -64,15 +64,17 @@ pub(super) fn take_unverified(
 /// Runs a test restore, and stores the result next to the backup.
 pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result<Verification, Error> {
     let (parsed, _) = context.find_backup(name)?;
-    let restored = match restore::test_restore(context, name, identity) {
-        Err(error) if is_backup_damaged(&error, &parsed.object_name("age")) => {
-            let failed = FailedVerification { host: context.config.host.clone(), at_s: now_s(), why: error.note() };
-            let bytes = serde_json::to_vec_pretty(&failed).map_err(|e| Error::Other(e.to_string()))?;
-            context.target.put(&parsed.object_name("failed"), &bytes)?;
-            return Err(error);
-        }
-        restored => restored?,
-    };
+    let restored = restore::test_restore(context, name, identity)?;
+    let verification = store_verification(context, &parsed, &restored)?;
+    restore::verify_logs_before(context, &parsed, identity)?;
+    Ok(verification)
+}
+
+pub(super) fn store_verification(
+    context: &Context,
+    name: &BackupName,
+    restored: &RestoreResult,
+) -> Result<Verification, Error> {
     let verification = Verification {
         host: context.config.host.clone(),
         at_s: now_s(),
@@ -80,23 +82,7 @@ pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result
         tables: restored.schemas.iter().map(|s| s.tables).sum(),
         rows: restored.schemas.iter().map(|s| s.rows).sum(),
     };
-    let bytes = serde_json::to_vec_pretty(&verification).map_err(|e| Error::Other(e.to_string()))?;
-    context.target.put(&parsed.object_name("verified"), &bytes)?;
-    restore::verify_logs_before(context, &parsed, identity)?;
-    Ok(verification)
-}
-
-/// Whether a test restore failed because of the backup itself, and not because of a full disk or a busy host.
-fn is_backup_damaged(error: &Error, object: &str) -> bool {
-    let codes = [
-        wire::code::BACKUP_TAMPERED,
-        wire::code::BACKUP_CANARY_MISSING,
-        wire::code::BACKUP_TABLE_DAMAGED,
-        wire::code::BACKUP_NOT_STARTED,
-    ];
-    // An error about another object, such as a binary log, does not count.
-    let is_about_backup = |note: &wire::Note| note.args.get("object").is_none_or(|o| o == object);
-    matches!(error, Error::Noted(note) if codes.contains(&note.code.as_str()) && is_about_backup(note))
+    context.put_json(&name.object_name("verified"), &verification).map(|()| verification)
 }
 
 fn write_backup(
@@ -156,8 +142,7 @@ fn write_backup(
         diverged: host_database::galera::may_differ(),
         time_zone: host_database::mariadb::time_zone::pinned_zone(),
     };
-    let bytes = serde_json::to_vec_pretty(&record).map_err(|e| Error::Other(e.to_string()))?;
-    if let Err(error) = context.target.put(&name.object_name("json"), &bytes) {
+    if let Err(error) = context.put_json(&name.object_name("json"), &record) {
         let _ = context.target.remove(&object_name);
         return Err(error);
     }

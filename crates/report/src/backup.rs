@@ -1,13 +1,18 @@
 //! The results of a backup and of a restore.
 
 use messages::{Texts, format_utc};
-use wire::backup::{ListedBackup, RestoreResult};
+use wire::backup::{FailedVerification, ListedBackup, RestoreResult};
 use wire::transfer::format_size;
 
 use crate::{Line, Tone};
 
 fn seconds(ms: u64) -> String {
     format!("{:.1}", ms as f64 / 1000.0)
+}
+
+pub fn describe_damage(failed: &FailedVerification, texts: &Texts) -> String {
+    let at = format_utc(failed.at_s.saturating_mul(1000));
+    texts.get("backup-verified-failed", &[("at", at), ("why", texts.first_clause(&failed.why))])
 }
 
 /// The result of a backup. `removed` lists the backups that retention has deleted.

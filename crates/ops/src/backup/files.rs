@@ -106,7 +106,7 @@ async fn resolve_name(client: &mut BackupClient<'_>, name: &str) -> Result<Strin
         return Ok(name.to_owned());
     }
     let all = request_listing(client, BackupRequest::ListFiles).await?;
-    let latest = all.iter().max_by_key(|it| (!it.of_another, it.begun_s));
+    let latest = all.iter().max_by_key(|it| (!it.of_another, it.failed.is_none(), it.begun_s));
     // After a total loss, the latest backup belongs to the new, empty cluster.
     if let Some(other) = all.iter().rfind(|it| it.of_another).filter(|_| latest.is_some_and(|it| !it.of_another)) {
         client.session.report(Level::Warning, Note::new("files-of-another").with("name", &other.name));

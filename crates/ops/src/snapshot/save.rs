@@ -71,7 +71,8 @@ pub async fn fetch(
     let mut client = BackupClient::for_snapshots(session, file).await?;
     let identity = client.keys(key_file).await?;
     let snapshots = list_snapshots(&mut client, etcd.instance).await?;
-    let latest = snapshots.iter().rfind(|it| !it.of_another).or(snapshots.last()).filter(|_| name == "latest");
+    let latest = snapshots.iter().max_by_key(|it| (!it.of_another, it.failed.is_none(), it.taken_s));
+    let latest = latest.filter(|_| name == "latest");
     let name = latest.map_or(name, |latest| &latest.name).to_owned();
     if let Some(snapshot) = snapshots.iter().find(|it| it.name == name) {
         session.emit(Event::SnapshotSelected(snapshot));

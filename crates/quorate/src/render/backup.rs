@@ -6,7 +6,10 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
 use model::HostName;
 use report::Tone;
-use wire::backup::{BackupSet, BinlogSpan, ListedBackup, ListedFiles, ListedSnapshot, RestoreResult, SetReason};
+use report::backup::describe_damage;
+use wire::backup::{
+    BackupSet, BinlogSpan, FailedVerification, ListedBackup, ListedFiles, ListedSnapshot, RestoreResult, SetReason,
+};
 use wire::transfer::bytes_note;
 pub use wire::transfer::format_size;
 
@@ -27,6 +30,10 @@ fn age(seconds: i64, texts: &Texts) -> String {
     texts.get(id, &[("value", value.max(0).to_string())])
 }
 
+fn why_unverified(failed: Option<&FailedVerification>, texts: &Texts) -> String {
+    failed.map_or_else(|| texts.plain("backup-verified-never"), |failed| describe_damage(failed, texts))
+}
+
 /// Lists the backups of the shared storage.
 pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
     if backups.is_empty() {
@@ -39,7 +46,7 @@ pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
             Some(seen) => {
                 (format_size(seen.bytes), texts.get("files-verified", &[("entries", seen.entries.to_string())]))
             }
-            None => ("-".to_owned(), texts.plain("backup-verified-never")),
+            None => ("-".to_owned(), why_unverified(backup.failed.as_ref(), texts)),
         };
         let missed = backup.verified.filter(|seen| seen.missed > 0);
         let missed = missed.map(|seen| texts.get("files-missed", &[("count", seen.missed.to_string())]));
@@ -96,12 +103,9 @@ pub fn list(backups: &[ListedBackup], binlogs: &[BinlogSpan], now_s: i64, texts:
         let columns = ["name", "age", "size", "reaches", "verified"].map(|c| format!("backup-column-{c}"));
         let mut rows = vec![columns.map(|c| texts.plain(&c)).to_vec()];
         for b in backups {
-            let verified = match (&b.verified, &b.failed) {
-                (Some(v), _) => texts.get("backup-verified-at", &[("at", time(v.at_s)), ("rows", v.rows.to_string())]),
-                (None, Some(f)) => {
-                    texts.get("backup-verified-failed", &[("at", time(f.at_s)), ("why", texts.note(&f.why))])
-                }
-                (None, None) => texts.plain("backup-verified-never"),
+            let verified = match &b.verified {
+                Some(v) => texts.get("backup-verified-at", &[("at", time(v.at_s)), ("rows", v.rows.to_string())]),
+                None => why_unverified(b.failed.as_ref(), texts),
             };
             let mut verified = vec![verified];
             verified.extend(b.of_another.then(|| texts.plain("backup-of-another")));
@@ -155,7 +159,10 @@ pub fn snapshot_table(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
         vec![["snapshot-column-name", "backup-column-age", "snapshot-column-by"].map(|c| texts.plain(c)).to_vec()];
     for snapshot in snapshots {
         let by = texts.plain(if snapshot.of_another { "snapshot-by-another" } else { "snapshot-by-this" });
-        rows.push(vec![snapshot.name.clone(), age(now_s - snapshot.taken_s, texts), by]);
+        let remarks: Vec<_> =
+            [by].into_iter().chain(snapshot.failed.iter().map(|it| describe_damage(it, texts))).collect();
+        let remarks = remarks.join(&texts.plain("page-semicolon"));
+        rows.push(vec![snapshot.name.clone(), age(now_s - snapshot.taken_s, texts), remarks]);
     }
     for (number, line) in table(&rows).iter().enumerate() {
         let style = if number == 0 { BOLD } else { anstyle::Style::new() };

@@ -83,21 +83,21 @@ fn add_listed(view: &mut BackupsView, listing: &Listing, texts: &Texts) {
         verified: (verified.is_some() || failed.is_some()).then_some(verified.is_some()),
         ..row(DATABASE, &record.name, record.ended_s, texts)
     }));
-    view.backups.extend(listing.files.iter().map(|ListedFiles { name, begun_s, verified, .. }| BackupView {
+    view.backups.extend(listing.files.iter().map(|ListedFiles { name, begun_s, verified, failed, .. }| BackupView {
         bytes: verified.map(|content| content.bytes),
-        verified: verified.map(|_| true),
+        verified: (verified.is_some() || failed.is_some()).then_some(verified.is_some()),
         ..row("files", name, *begun_s, texts)
     }));
     for (kind, snapshots) in [("etcd", &listing.snapshots), ("kubernetes", &listing.kubernetes_snapshots)] {
-        let snapshot = |snapshot: &ListedSnapshot| row(kind, &snapshot.name, snapshot.taken_s, texts);
-        view.backups.extend(snapshots.iter().map(snapshot));
+        view.backups.extend(snapshots.iter().map(|ListedSnapshot { name, taken_s, failed, .. }| BackupView {
+            verified: failed.as_ref().map(|_| false),
+            ..row(kind, name, *taken_s, texts)
+        }));
     }
     let usable = listing.backups.iter().filter(|backup| !backup.of_another && backup.failed.is_none());
     view.recoverable_until_ms = usable.filter_map(|backup| backup.reaches_s).max().map(|s| s.saturating_mul(1000));
     for backup in &listing.backups {
-        let failed = backup.failed.as_ref().map(|failed| {
-            texts.get("backup-verified-failed", &[("at", format_time(failed.at_s)), ("why", texts.note(&failed.why))])
-        });
+        let failed = backup.failed.as_ref().map(|failed| report::backup::describe_damage(failed, texts));
         let flags = [
             (backup.of_another, "backup-of-another"),
             (backup.record.without_primary, "backup-may-lack"),

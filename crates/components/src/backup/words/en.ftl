@@ -13,13 +13,19 @@ note-backup-no-credentials = this host has no credentials for the object store: 
 note-backup-unknown = backup { $backup } not found at { $target }
 note-backup-none-such = backup { $backup } not found. List the backups with `quorate backup list db`
 note-backup-target-failed = the backup target { $target } failed: { $error }. No partial backup was left there and the database is not affected, but new backups will fail. Check that the target is reachable from this host and writable
-note-backup-tampered = { $object } at { $target } failed authentication: it is corrupt, was modified or renamed, or was created with another key. It was not used. Restore an older backup, and check who has write access to the target
+note-backup-tampered = { $object } at { $target } failed authentication: it is corrupt, was modified or renamed, or was created with another key. It was not used. Check the target's disk and who has write access to it. Then create a new backup, or choose another one if the list has any
+note-backup-damaged = backup { $backup } is damaged, and { $remaining ->
+        [none] no verified backup remains
+       *[earlier] only earlier ones can be restored
+    }. Run `quorate backup create { $word }`, and check the backup target's disk
+note-backup-object-missing = { $object } is missing from { $target }
+note-backup-all-damaged = every backup has been found damaged. Create a new one with `quorate backup create db`. To try one again, specify its name from `quorate backup list db`
 note-backup-identity = invalid backup key: expected a line that starts with AGE-SECRET-KEY-
 note-backup-recipient = the backup public key on this host is corrupt: run `quorate apply`
 note-backup-no-room = not enough disk space to restore: { $needed } MiB required in { $directory }, { $free } MiB free. The live database was not changed. Free some space, or mount a larger disk at /var/lib/quorate
-note-backup-not-started = the database server cannot start on the restored data: { $error }. The live database was not changed. Restore an older backup, and create a new one with `quorate backup create db`
+note-backup-not-started = the database server cannot start on the restored data: { $error }. The live database was not changed. Create a new backup, or choose another one if `quorate backup list db` has any
 note-backup-canary-missing = { $backup } is missing the marker row written just before it was taken, so its data does not match its timestamp. Do not rely on it; create a new backup
-note-backup-table-damaged = table { $table } is corrupt in the restored backup: { $error }. The live database was not changed. Restore an older backup, and create a new one with `quorate backup create db`
+note-backup-table-damaged = table { $table } is corrupt in the restored backup: { $error }. The live database was not changed. Create a new backup, or choose another one if `quorate backup list db` has any
 note-backup-before = { $backup } finished at { $ended } UTC, after the recovery target. Use `latest` to select the last backup before the target
 note-backup-no-binlogs = no binary logs follow { $backup }, so point-in-time recovery is not possible. Restore it without --until, or check each backup's recovery window with `quorate backup list db`
 note-backup-gap = { $when ->
@@ -68,7 +74,7 @@ note-backup-failed-last = the last scheduled backup failed ({ $at }): { $error }
 note-backup-place-full = { $directory } is full or nearly full: new backups may not fit. Free some space or grow the filesystem. Lowering `keep` only deletes backups older than six hours
 note-files-not-asked-for = shared storage backups are not configured. Add `backup` under `storage`, then run `quorate apply`
 note-files-none-yet = there are no shared storage backups yet. Create one with `quorate backup create files`
-note-files-hosts-down = all hosts that back up the shared storage are unreachable: { $hosts }
+note-files-hosts-down = all hosts that back up the shared storage are unreachable: { $hosts }. The storage is not affected. Bring one back, or change the backup target in the cluster file and run `quorate apply`
 note-files-unreadable = cannot read the shared storage on this host: { $why }
 note-files-unknown = shared storage backup { $backup } not found at { $target }. List the backups with `quorate backup list files`
 note-files-there = { $path } already exists and was not overwritten. Remove it, or choose another name with --as

@@ -13,13 +13,19 @@ note-backup-no-credentials = 此主机没有对象存储的密钥：请运行 `q
 note-backup-unknown = { $target } 中没有备份 { $backup }
 note-backup-none-such = 没有备份 { $backup }：`quorate backup list db` 列出现有的备份
 note-backup-target-failed = 访问备份目标 { $target } 失败：{ $error }。未留下不完整的备份，数据库不受影响，但后续备份也会失败。请确认此主机可以访问并写入该目标
-note-backup-tampered = { $target } 中的 { $object } 未通过完整性校验，未被使用：它可能已损坏、被修改、被重命名，或使用了其他密钥。请恢复更早的备份，并检查备份目标的写权限
+note-backup-tampered = { $target } 中的 { $object } 未通过完整性校验，未被使用：它可能已损坏、被修改、被重命名，或使用了其他密钥。请检查备份目标的磁盘和写权限，然后创建新备份；如果列表中还有其他备份，也可以改用其他备份
+note-backup-damaged = 备份 { $backup } 已损坏，{ $remaining ->
+        [none] 目前没有已验证的备份
+       *[earlier] 只能恢复更早的备份
+    }。请运行 `quorate backup create { $word }`，并检查备份目标的磁盘
+note-backup-object-missing = { $target } 中缺少 { $object }
+note-backup-all-damaged = 所有备份都已损坏。请用 `quorate backup create db` 创建新备份。如需重试某个备份，请指定 `quorate backup list db` 中的名称
 note-backup-identity = 备份密钥无效：其中必须有以 AGE-SECRET-KEY- 开头的一行
 note-backup-recipient = 此主机上的备份公钥已损坏：请运行 `quorate apply`
 note-backup-no-room = 磁盘空间不足，无法恢复：{ $directory } 需要 { $needed } MiB，可用 { $free } MiB。线上数据库未受影响。请释放空间，或在 /var/lib/quorate 挂载更大的磁盘
-note-backup-not-started = 无法使用恢复的数据启动数据库：{ $error }。线上数据库未受影响。请恢复更早的备份，并用 `quorate backup create db` 创建新备份
+note-backup-not-started = 无法使用恢复的数据启动数据库：{ $error }。线上数据库未受影响。请创建新备份；如果 `quorate backup list db` 中还有其他备份，也可以改用其他备份
 note-backup-canary-missing = { $backup } 缺少备份前写入的标记行，数据与备份时间不符。请勿使用该备份，并重新备份
-note-backup-table-damaged = 恢复出的备份中 { $table } 已损坏：{ $error }。线上数据库未受影响。请恢复更早的备份，并用 `quorate backup create db` 创建新备份
+note-backup-table-damaged = 恢复出的备份中 { $table } 已损坏：{ $error }。线上数据库未受影响。请创建新备份；如果 `quorate backup list db` 中还有其他备份，也可以改用其他备份
 note-backup-before = { $backup } 完成于 { $ended } UTC，晚于目标时间点。请用 `latest` 选择该时间点之前的最新备份
 note-backup-no-binlogs = 缺少 { $backup } 之后的二进制日志，无法按时间点恢复。请去掉 --until，或用 `quorate backup list db` 查看各备份的可恢复时间范围
 note-backup-gap = { $when ->
@@ -68,7 +74,7 @@ note-backup-failed-last = 上一次定时备份失败（{ $at }）；可用 `quo
 note-backup-place-full = { $directory } 已满或将满：之后的备份可能放不下。请释放空间，或扩大其文件系统。调低 `keep` 只会删除六小时之前的备份
 note-files-not-asked-for = 未配置共享存储备份。请在 `storage` 下添加 `backup`，然后运行 `quorate apply`
 note-files-none-yet = 共享文件还没有备份：`quorate backup create files` 可立即创建备份
-note-files-hosts-down = 无法连接任何负责备份共享文件的主机：{ $hosts }
+note-files-hosts-down = 无法连接任何负责备份共享文件的主机：{ $hosts }。共享存储不受影响。请恢复其中一台主机，或在集群文件中更改备份目标并运行 `quorate apply`
 note-files-unreadable = 此主机无法读取共享文件：{ $why }
 note-files-unknown = { $target } 中没有名为 { $backup } 的共享存储备份；`quorate backup list files` 会列出它们
 note-files-there = { $path } 已存在，未作改动。请删除它，或用 --as 另选名称

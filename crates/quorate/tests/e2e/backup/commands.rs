@@ -1,8 +1,10 @@
 //! `quorate backup` means the same for the database, the shared files and etcd, and prints one JSON document.
 
+use std::time::Duration;
+
 use super::files_backup::FILE;
 use crate::messages::{Says, msg};
-use crate::support::{Demo, options};
+use crate::support::{Demo, eventually, options};
 
 #[test]
 fn each_kind_of_backup_is_created_listed_verified_and_restored() {
@@ -50,8 +52,38 @@ fn each_kind_of_backup_is_created_listed_verified_and_restored() {
     assert_eq!(read("back/f"), ["old\n"; 3]);
     assert_eq!(std::fs::read_dir(demo.state().join("quorate/demo/downloads")).unwrap().count(), 0);
 
-    demo.sh("node1", "truncate -s -1 /srv/backup/demo/files/*.age");
-    assert!(run("backup verify files latest").expect(1).json()["errors"].is_array());
+    let unverified = run("backup create db --no-verify").expect(0).json()["backup"]["record"]["name"].clone();
+    run(&format!("backup verify db {}", unverified.as_str().unwrap())).expect(0);
+    let listed = run("backup list db").expect(0).json();
+    assert!(listed["backups"].as_array().unwrap().iter().all(|it| it["verified"].is_object()), "{listed:#}");
+    for (kind, folder) in [("db", "base"), ("files", "files"), ("etcd", "etcd")] {
+        damage_is_reported_until_it_is_repaired(&demo, kind, folder);
+    }
+    demo.sh("node1", "rm /srv/backup/demo/base/*.age; systemctl start quorate-binlogs");
+    assert!(demo.status().expect(3).stdout.says(msg!("note-backup-damaged", remaining = "none")));
+    assert_eq!(run("backup verify db latest").expect(2).json()["errors"][0]["code"], "backup-all-damaged");
     assert_eq!(run("node ok-to-stop node1").expect(1).json()["errors"].as_array().map(Vec::is_empty), Some(false));
     assert!(run("node drain node3 --yes").expect(0).json()["hosts"].is_array());
+}
+
+fn damage_is_reported_until_it_is_repaired(demo: &Demo, kind: &str, folder: &str) {
+    let run = |line: String| demo.run(&Vec::from_iter(line.split(' ')));
+    eventually("the cluster is healthy", Duration::from_secs(60), || demo.status().code == 0);
+    let name = run(format!("backup verify {kind} latest --json")).expect(0).json()["backup"].clone();
+    let name = name.as_str().unwrap();
+    let object = format!("/srv/backup/demo/{folder}/{name}*.age");
+    // A missing last byte, and a header that no key can open.
+    for damage in ["truncate -s -1", "truncate -s 10"] {
+        demo.sh("node1", &format!("cp {object} /srv/intact; {damage} {object}"));
+        let failed = run(format!("backup verify {kind} {name} --json")).expect(1).json();
+        assert_eq!(failed["errors"][0]["code"], "backup-tampered");
+        assert!(run(format!("backup list {kind}")).expect(0).stdout.says(msg!("backup-verified-failed")));
+        let status = demo.status();
+        assert!(status.code == 3 && status.stdout.says(msg!("note-backup-damaged", backup = name)), "{status:?}");
+
+        demo.sh("node1", &format!("cp /srv/intact {object}"));
+        run(format!("backup verify {kind} {name}")).expect(0);
+        assert!(!run(format!("backup list {kind}")).expect(0).stdout.says(msg!("backup-verified-failed")));
+        demo.status().expect(0);
+    }
 }
