@@ -321,10 +321,10 @@ impl Recovery {
         if matches!(action, RecoveryAction::Join | RecoveryAction::Rejoin) {
             return Ok(Some(Note::new("galera-rejoins")));
         }
-        Ok(Some(
-            Note::new("galera-recovery-under-way")
-                .with("leader", if action == RecoveryAction::Lead { &self.config.host } else { "-" }),
-        ))
+        Ok(Some(match action {
+            RecoveryAction::Lead => Note::new("galera-recovery-under-way").with("leader", &self.config.host),
+            _ => Note::new("galera-recovery-held"),
+        }))
     }
 
     fn client(&mut self) -> Result<&Client, EtcdError> {

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{AlertImpact, PublishedPort};
+use components::{AlertImpact, Losses, PublishedPort};
 use model::{Cluster, HostName, Owner};
 use survival::alerts::{Alert, HOST_UNREACHABLE_ALERT, Level, ReadingAlert, alerts};
 use survival::inhibition::{Firing, Inhibition, Scope, inhibitions, inhibitor};
@@ -61,6 +61,8 @@ pub struct Evaluator<'c> {
     rules: RuleSet,
     /// The inhibitions between the alerts of one host. `Round` knows more about the others than they express.
     inhibitions: Vec<Inhibition>,
+    /// The rules by which `status` decides whether each service works.
+    services: Vec<components::Scope>,
     /// The outage conditions that have been false at least once. While a change is applied, any other condition belongs
     /// to a component or port that is being deployed and has no clients yet.
     pub established: BTreeSet<String>,
@@ -73,7 +75,8 @@ impl<'c> Evaluator<'c> {
         // Use the conditions without maintenance silences, because `Round` handles maintenance for each host.
         let (rules, errors) = RuleSet::parse(cluster, Rule::condition);
         let inhibitions = inhibitions(cluster).into_iter().filter(|rule| rule.scope == Scope::SameHost).collect();
-        let evaluator = Self { cluster, rules, inhibitions, established, silenced: BTreeSet::new() };
+        let services = components::scopes(cluster).into_iter().filter(|it| it.subject.service.is_some()).collect();
+        let evaluator = Self { cluster, rules, inhibitions, services, established, silenced: BTreeSet::new() };
         errors.into_iter().next().map_or(Ok(evaluator), Err)
     }
 
@@ -109,7 +112,9 @@ impl<'c> Evaluator<'c> {
             inhibitions: &self.inhibitions,
             firing: readings.iter().map(|(alert, firing)| (alert.name(), hosts(firing))).collect(),
             faulty_hosts: host_faults.flat_map(|(_, firing)| hosts(firing)).collect(),
+            services: &self.services,
             down: BTreeSet::new(),
+            lacking_data: BTreeSet::new(),
             alarms: Alarms::new(),
         };
         round.check_members(&members);
@@ -149,6 +154,9 @@ struct Round<'a> {
     faulty_hosts: BTreeSet<String>,
     /// The components whose `Lost` alert fires.
     down: BTreeSet<String>,
+    /// The components that need a data store that is down.
+    lacking_data: BTreeSet<String>,
+    services: &'a [components::Scope],
     alarms: Alarms,
 }
 
@@ -209,6 +217,7 @@ impl Round<'_> {
                 let is_needed =
                     |other: &Alert| alert.needs.contains(&other.component) || (is_auxiliary && other.outage);
                 let lacks_data = lost.iter().any(|other| other.is_stateful() && is_needed(other));
+                self.lacking_data.extend(lacks_data.then(|| alert.component.clone()));
                 self.raise(alert.name(), self.member_alarm(alert, lacks_data), deploying);
             }
         }
@@ -261,7 +270,14 @@ impl Round<'_> {
                 hold_s.map(|_| Line::of_component(Section::Redundancy, "event-reduced", &alert.component))
             }
         });
+        let stopped = self.services.iter().filter(|scope| alert.outage && self.is_stopped_by(scope, &alert.component));
+        lines.extend(stopped.map(|scope| Line::of_component(Section::Outage, "event-lost", &scope.subject.id())));
         Alarm { severity, hold_s, lines }
+    }
+
+    /// Whether the failed members of a component take a service down, even if its own health check still passes.
+    fn is_stopped_by(&self, service: &components::Scope, component: &str) -> bool {
+        !service.rule.holds(Losses::AtOnce, &|other, host| other != component || self.is_healthy(other, host))
     }
 
     fn check_ports(&mut self) {
@@ -321,7 +337,13 @@ impl Round<'_> {
             let reading = |code| Note::new(code).with("component", component).with("watch", &id);
             let line = match (host, host_fault_code(alert)) {
                 (Some(host), Some(code)) => Line::on_host(Section::HostFault, Note::new(code), host),
-                (Some(host), None) => Line::on_host(Section::Cause, reading("event-reading-on"), host),
+                (Some(host), None) => {
+                    let note = match labels.get("code").filter(|_| id == "agent-warning") {
+                        Some(code) => Note::new("event-probe-warning").with("component", component).with("id", code),
+                        None => reading("event-reading-on"),
+                    };
+                    Line::on_host(Section::Cause, note, host)
+                }
                 (None, _) => Line::new(Section::Cause, reading("event-reading")),
             };
             self.raise(name.join(":"), Alarm { severity, hold_s, lines: vec![line] }, deploying);
@@ -338,6 +360,7 @@ impl Round<'_> {
                 .any(|host| !self.metrics.responds(&host.name))
         };
         (alert.is_symptom_of_missing_member() && (member_missing() || host_missing()))
+            || (alert.rule.name == "down" && self.lacking_data.contains(component))
             || (alert.is_symptom_of_outage() && (failed_here || self.down.contains(component)))
             || inhibitor(self.inhibitions, &alert.name(), host.as_slice(), &self.firing).is_some()
     }

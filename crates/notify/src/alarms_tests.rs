@@ -230,6 +230,38 @@ fn pending_glusterfs_heals_or_a_probe_warning_degrade_the_cluster() {
 }
 
 #[test]
+fn a_probe_warning_is_named_and_the_end_of_an_outage_is_stated() {
+    use crate::ledger::State;
+    let alarms = with_responding(3, "quorate_probe_warning{component=\"agent\",code=\"x\"} 1");
+    assert_eq!(lines(&alarms)[0], "event-probe-warning component=agent hosts=node1, node2, node3 id=x");
+    for (previous, expected) in [(State::Lost, "event-outage-ended"), (State::Degraded, "event-degraded")] {
+        let (_, notes) = crate::daemon::heading(&cluster(""), &alarms, Some(previous));
+        assert_eq!(notes.last().unwrap().code, expected);
+    }
+}
+
+#[test]
+fn an_outage_includes_the_services_that_need_the_lost_component() {
+    let cluster = cluster(
+        "  services:
+    - { name: shop, role: control, run: { unit: a, env: { DB: '{{ database.platform.url }}' } }, health: { command: [/a] } }
+    - { name: plain, role: control, run: { unit: b }, health: { command: [/b] } }
+",
+    );
+    let found = lines(&evaluate(&cluster, &[probe("galera", false).as_str(); 3]));
+    assert!(found.contains(&"event-lost componentList=galera, service/shop".to_owned()), "{found:?}");
+}
+
+#[test]
+fn fencing_that_fails_without_a_quorum_is_not_a_cause() {
+    let survivor = ["etcd", "galera", "fence", "service/jobs"].map(|component| probe(component, false)).concat();
+    let singleton = "  services: [{ name: jobs, role: control, run: { once: true, command: [/bin/jobs] } }]\n";
+    let alarms = evaluate(&cluster(&format!("{STORAGE}{singleton}")), &[&survivor]);
+    assert!(alarms.contains_key("QuorateFenceDown"), "{alarms:?}");
+    assert_eq!(message_lines(&alarms).iter().filter(|note| note.code == "event-cause").count(), 1, "{alarms:?}");
+}
+
+#[test]
 fn galera_with_one_serving_member_is_degraded_not_an_outage() {
     let joining = probe("galera", false) + &probe("etcd", false);
     let severity = |first| max_severity(&evaluate(&cluster(""), &[first, &joining, &joining]));

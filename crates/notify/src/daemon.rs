@@ -203,16 +203,7 @@ impl Notifier<'_> {
             None => alarms.is_empty() || (alarms_changed && !changing) || running_s >= FIRST_DEPLOYMENT_GRACE_S,
             Some(event) => alarms_changed || (needs_test_message && alarms.keys().eq(&event.alerts)),
         };
-        let (cluster, severity) = (self.sender.cluster, alarms.values().map(|alarm| alarm.severity).max());
-        let state = match severity {
-            None | Some(Severity::Advisory) => State::Healthy,
-            Some(Severity::Degraded) => State::Degraded,
-            Some(Severity::Outage) => State::Lost,
-        };
-        let mut notes = vec![match severity {
-            Some(Severity::Advisory) => Note::new("event-warning").with("cluster", &cluster.name),
-            _ => subject(cluster, state),
-        }];
+        let (state, mut notes) = heading(self.sender.cluster, alarms, last.map(|event| event.state));
         notes.extend(needs_test_message.then(|| Note::new("event-first")));
         notes.extend(message_lines(alarms));
         due.then(|| Event {
@@ -229,6 +220,24 @@ impl Notifier<'_> {
             save(EVENT_LOG_FILE, &self.ledger);
         }
     }
+}
+
+/// The state that the alarms amount to, and the first lines of its message. `previous` is the last notified state.
+pub(crate) fn heading(cluster: &Cluster, alarms: &Alarms, previous: Option<State>) -> (State, Vec<Note>) {
+    let severity = alarms.values().map(|alarm| alarm.severity).max();
+    let state = match severity {
+        None | Some(Severity::Advisory) => State::Healthy,
+        Some(Severity::Degraded) => State::Degraded,
+        Some(Severity::Outage) => State::Lost,
+    };
+    let mut notes = vec![match severity {
+        Some(Severity::Advisory) => Note::new("event-warning").with("cluster", &cluster.name),
+        _ => subject(cluster, state),
+    }];
+    // Without alarms, the subject says so.
+    let has_ended = previous == Some(State::Lost) && state != State::Lost && severity.is_some();
+    notes.extend(has_ended.then(|| Note::new("event-outage-ended")));
+    (state, notes)
 }
 
 pub fn subject(cluster: &Cluster, state: State) -> Note {

@@ -47,6 +47,13 @@ async fn listing(cluster: &Cluster, fleet: &mut Fleet) -> Listing {
     Listing { instances: observed.instances, unreachable: observed.absent }
 }
 
+/// The services whose instances are all known to be stopped by [`stop`].
+pub(crate) async fn stopped(cluster: &Cluster, fleet: &mut Fleet) -> Vec<String> {
+    let instances = listing(cluster, fleet).await.instances;
+    let is_stopped = |name: &String| instances.iter().filter(|it| it.service == *name).all(Instance::is_stopped);
+    cluster.services.iter().map(|service| service.name.clone()).filter(is_stopped).collect()
+}
+
 #[derive(Debug, Serialize)]
 pub struct Restarted {
     /// In the order of their restart.

@@ -99,9 +99,9 @@ pub struct HostHealth {
     /// Its active roles, such as `vip-platform` or `writer`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
-    /// The hosts that neither reach this one nor are reached by it, although both respond to the operator.
+    /// Whether it responds to the operator, but is on the smaller side of a network partition.
     #[serde(skip)]
-    pub cut_off_from: BTreeSet<HostName>,
+    pub isolated: bool,
     pub notes: Vec<Note>,
 }
 
@@ -410,8 +410,10 @@ fn hosts_health(seen: ClusterReports<'_>, components: &[ComponentHealth]) -> Vec
         let members = components::hosts_of(seen.cluster, &c.component).into_iter().map(|host| &host.name);
         failing.extend(members.filter(|host| !seen.is_up(&c.component, host)));
     }
-    let health_of = |host: &model::Host| {
-        host_health(seen, host, notes.get(&host.name).cloned().unwrap_or_default(), failing.contains(&host.name))
+    let isolated = seen.isolated_hosts();
+    let health_of = |host: &model::Host| HostHealth {
+        isolated: isolated.contains(&host.name),
+        ..host_health(seen, host, notes.get(&host.name).cloned().unwrap_or_default(), failing.contains(&host.name))
     };
     seen.cluster.hosts.iter().map(health_of).collect()
 }
@@ -431,16 +433,9 @@ fn host_health(seen: ClusterReports<'_>, host: &model::Host, component_notes: Ve
         reached,
         state,
         leads: seen.reports.get(&host.name).map(|reports| held_roles(reports)).unwrap_or_default(),
-        cut_off_from: unreachable_peers(seen, &host.name)
-            .filter(|peer| unreachable_peers(seen, peer).any(|it| it == host.name))
-            .collect(),
+        isolated: false,
         notes,
     }
-}
-
-fn unreachable_peers<'r>(seen: ClusterReports<'r>, host: &HostName) -> impl Iterator<Item = HostName> + use<'r> {
-    let reports = seen.reports.get(host).into_iter().flatten();
-    reports.flat_map(|report| report.list(wire::network::UNREACHABLE_PEERS)).map(HostName::from)
 }
 
 /// A host's active roles as its agent reports them, and the virtual IPs that it holds.

@@ -65,10 +65,16 @@ pub struct Instance {
     pub restarts: Option<u32>,
     /// Whether the host is in maintenance. A drained host is not.
     pub maintenance: bool,
-    /// Whether `service stop` is known to keep it stopped. That is not known of an instance whose `state` is unknown.
-    pub stopped: bool,
+    /// Whether `service stop` keeps it stopped. `None` if its host is unreachable.
+    pub stopped: Option<bool>,
     /// Why the instance is unhealthy, or else a note that its singleton has no active instance.
     pub note: Option<Note>,
+}
+
+impl Instance {
+    pub fn is_stopped(&self) -> bool {
+        self.stopped == Some(true)
+    }
 }
 
 /// The units of a service that Quorate runs.
@@ -134,7 +140,7 @@ pub fn instances(
             since_ms: status.and_then(|status| status.since_ms),
             restarts: status.and_then(|status| status.restarts).filter(|_| !service.is_singleton()),
             maintenance: maintenance_hosts.iter().any(|entry| entry.quiet && entry.host == host.as_str()),
-            stopped: facts.is_some_and(|facts| stopped_service::is_marked(facts, service)),
+            stopped: facts.map(|facts| stopped_service::is_marked(facts, service)),
             note,
         }
     };

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::{Component, Losses, REDUCED_GROUP_CODE, Rule};
 use model::{Cluster, HostName};
+use wire::network::UNREACHABLE_PEERS;
 use wire::{AWAITED, BEHIND, HOLDS_COPY, NOT_JOINED, Note, ProbeReport, code};
 
 /// The results of one probe round.
@@ -28,6 +29,24 @@ impl ClusterReports<'_> {
     /// that needs them is unstable.
     pub(crate) fn impaired_hosts(&self) -> BTreeSet<&str> {
         self.reports.iter().flat_map(|(host, reports)| impaired_according_to(host, reports)).collect()
+    }
+
+    /// The hosts on the smaller side of a network partition: each is cut off from at least as many hosts as those are.
+    /// One broken path is not a partition.
+    pub fn isolated_hosts(&self) -> BTreeSet<&HostName> {
+        let mut misses: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for (host, reports) in self.reports {
+            misses.insert(host.as_str(), reports.iter().flat_map(|it| it.list(UNREACHABLE_PEERS)).collect());
+        }
+        let cut_off_from = |host: &str| -> Vec<&str> {
+            let is_mutual = |peer: &&str| misses.get(peer).is_some_and(|missed| missed.contains(host));
+            misses.get(host).into_iter().flatten().copied().filter(is_mutual).collect()
+        };
+        let cuts: BTreeMap<_, _> = misses.keys().map(|host| (*host, cut_off_from(host))).collect();
+        let is_isolated = |peers: &Vec<&str>| {
+            peers.len() > usize::from(self.reports.len() > 2) && peers.iter().all(|it| cuts[it].len() <= peers.len())
+        };
+        self.reports.keys().filter(|host| is_isolated(&cuts[host.as_str()])).collect()
     }
 
     /// Whether the member on `host` is impaired, while `stopped` has a reliable member of the same stateful group.

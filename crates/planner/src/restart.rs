@@ -43,7 +43,7 @@ pub fn plan(
 ) -> Result<Restart, Note> {
     let units = units(seen.cluster, service).ok_or_else(|| unmanaged_error(service))?;
     let instances: Vec<_> = instances.iter().filter(|instance| instance.service == service.name).collect();
-    if instances.iter().all(|instance| instance.stopped) {
+    if instances.iter().all(|instance| instance.is_stopped()) {
         return Err(stopped_note(&service.name));
     }
     let (mut targets, mut skipped) = (Vec::new(), Vec::new());
@@ -110,7 +110,7 @@ fn skip_reason(instance: &Instance, is_selected: bool) -> Option<Note> {
     match instance.state {
         UnitState::Unknown => Some(instance.note.clone().unwrap_or_else(|| Note::new("restart-state-unknown"))),
         UnitState::NotDeployed => Some(Note::new("service-missing").with("service", &instance.service)),
-        _ if instance.stopped => Some(stopped_note(&instance.service)),
+        _ if instance.is_stopped() => Some(stopped_note(&instance.service)),
         // Its operator may have stopped it on purpose.
         _ if instance.maintenance && !is_selected => {
             Some(Note::new("restart-in-maintenance").with("host", &instance.host))

@@ -49,21 +49,25 @@ pub fn stop(observed: Observed<'_>, services: &[&Service]) -> Result<Waves, Note
 }
 
 /// Starts the instances on all reachable hosts. One starts before the others, because it may migrate a restored schema.
+/// An instance on an isolated host is started but not awaited: it may be unable to pass its check until the partition ends.
 pub fn start(observed: Observed<'_>, services: &[&Service]) -> Waves {
-    let mut waves = [Vec::new(), Vec::new()];
+    let (mut waves, isolated) = ([Vec::new(), Vec::new()], observed.seen.isolated_hosts());
     for service in services {
         let is_startable =
             |instance: &&Instance| !matches!(instance.state, UnitState::Unknown | UnitState::NotDeployed);
         let startable = |host| observed.instance(service, host).filter(is_startable);
-        let first = service.hosts().iter().find(|host| startable(host).is_some());
+        let first = service.hosts().iter().find(|host| startable(host).is_some() && !isolated.contains(host));
         for (host, facts) in observed.facts {
             let steps = &mut waves[usize::from(first != Some(host))];
             let release = step(service, host, "release", stopped_service::release(facts, service));
             let release = Some(release).filter(|step| !step.resources.is_empty());
             let needs = release.iter().map(|step| step.id.clone()).collect();
             steps.extend(release);
-            if let Some(instance) = startable(host).filter(|it| it.stopped || it.health != InstanceHealth::Healthy) {
-                steps.push(Step { needs, ..start_step(observed.seen, service, instance) });
+            if let Some(instance) = startable(host).filter(|it| it.is_stopped() || it.health != InstanceHealth::Healthy)
+            {
+                let mut start = Step { needs, ..start_step(observed.seen, service, instance) };
+                start.awaits.retain(|_| !isolated.contains(host));
+                steps.push(start);
             }
         }
     }

@@ -109,6 +109,29 @@ fn a_start_begins_with_one_instance_and_skips_what_is_done_or_unreachable() {
 }
 
 #[test]
+fn a_start_neither_begins_with_nor_awaits_an_isolated_host() {
+    let waves = Hosts::new("ssm").observe(|observed, service| {
+        let mut reports = observed.seen.reports.clone();
+        for (reports, peers) in reports.values_mut().zip(["b c", "a", "a"]) {
+            reports[0].readings.insert(wire::network::UNREACHABLE_PEERS.to_owned(), peers.to_owned());
+        }
+        start_stop::start(
+            Observed { seen: ClusterReports { reports: &reports, ..observed.seen }, ..observed },
+            &[service],
+        )
+    });
+    assert_eq!(describe(&waves), "b/release b/start | a/release a/start c/release");
+    assert_eq!(waves.map(|plan| plan.steps[1].awaits.is_empty()), [false, true]);
+}
+
+#[test]
+fn an_unreachable_instance_is_not_known_to_be_stopped() {
+    let stopped =
+        Hosts::new("usm").observe(|observed, _| Vec::from_iter(observed.instances.iter().map(|it| it.stopped)));
+    assert_eq!(stopped, [None, Some(true)]);
+}
+
+#[test]
 fn a_restart_starts_no_stopped_instance() {
     let restart = |states, hosts: &[HostName]| {
         let plan =

@@ -44,9 +44,10 @@ impl Schedule {
 
 /// One warning for all series that are past their end of life. Distribution packages are omitted, because their vendor
 /// maintains them.
-pub fn warning(cluster: &Cluster, today: Date, texts: &Texts) -> Option<String> {
+pub fn warning(cluster: &Cluster, today: Date, texts: &Texts) -> Option<crate::Line> {
     let ended = end_of_life_series(cluster, today);
-    (!ended.is_empty()).then(|| texts.get("end-of-life", &[("versions", ended.join(", "))]))
+    (!ended.is_empty())
+        .then(|| crate::Line::new(crate::Tone::Warning, "end-of-life", &[("versions", ended.join(", "))], texts))
 }
 
 fn end_of_life_series(cluster: &Cluster, today: Date) -> Vec<String> {

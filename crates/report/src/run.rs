@@ -62,11 +62,16 @@ pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts)
     lines
 }
 
-/// Explains why a host was skipped. The advice to rerun is added here, because `status` shows the same note without it.
+/// Explains why a run skipped a host. `apply` completes any run, and is safe to repeat, unlike a restore.
 pub fn skipped_host(host: &HostName, note: &Note, texts: &Texts) -> Line {
+    skipped_host_needing("apply", host, note, texts)
+}
+
+/// The advice to run `command` is added here, because `status` shows the same note without it.
+pub fn skipped_host_needing(command: &str, host: &HostName, note: &Note, texts: &Texts) -> Line {
     let mut line = Line::from_note(Tone::Bad, note, texts).with_subject(host);
     if note.code == code::HOST_UNREACHABLE {
-        line.text = texts.get("host-skipped", &[("reason", line.text)]);
+        line.text = texts.get("host-skipped", &[("reason", line.text), ("command", command.to_owned())]);
     }
     line
 }

@@ -117,7 +117,7 @@ fn analysis(text: &str, texts: &Texts) -> DraftAnalysis {
     cluster.warnings.extend(model::empty_key_warnings(text));
     let warnings =
         [report::warnings::file_warnings(&cluster, texts), report::warnings::component_warnings(&cluster, texts)];
-    let mut warnings: Vec<_> = warnings.into_iter().flatten().map(Message::plain).collect();
+    let mut warnings: Vec<_> = warnings.into_iter().flatten().map(Message::from).collect();
     warnings.extend(components::database_backup_warning(&cluster).map(|note| Message::from_note(&note, texts)));
     warnings.extend(
         components::service_clash(&cluster).map(|(host, note)| Message::from_note(&note, texts).with_host(&host.name)),

@@ -75,7 +75,10 @@ pub fn probe_member(members: usize) -> ProbeResult {
         Ok(session) => session,
         Err(error) => {
             let is_starting = || unit::active_state(UNIT).is_ok_and(|state| state == "activating");
-            let explained = || recovery::blocked_note().or_else(start_failure_note).map(ProbeResult::failed);
+            // The recovery kills the server, which systemd reports like a failed start.
+            let held = || recovery::is_held(UNIT).then(|| Note::new("galera-recovery-held"));
+            let explained =
+                || recovery::blocked_note().or_else(held).or_else(start_failure_note).map(ProbeResult::failed);
             let transfer = preserve::sst_disk_full_note().map(ProbeResult::failed).or_else(transfer::receiving_sst);
             return transfer.or_else(explained).unwrap_or_else(|| unresponsive_result(&error, is_starting()));
         }

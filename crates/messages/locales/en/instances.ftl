@@ -66,6 +66,7 @@ note-service-stop-incomplete = the stop did not complete on { $host }, so instan
 note-service-stop-unconfirmed = { $service } may still have processes on { $host }. Check `quorate service list`, end them, and run `quorate service stop { $service }` again
 note-service-start-preview = { $service } will start on { $hosts }
 note-service-start-skips-unreachable = the state of { $host } is unknown, so it will be skipped. When it is back, run `quorate service start { $service }` again
+note-service-start-isolated = a network partition has cut off { $hosts }, so the instances there are started, but may stay unhealthy until it ends
 note-service-start-skips-undeployed = { $service } is not deployed on { $host }. Run `quorate apply` afterwards to start it there
 note-service-start-incomplete = the start did not complete on { $host }. Fix the cause, then run `quorate service start { $services }` again
 note-service-start-nowhere = { $service } was not started: it is not deployed on any reachable host. Check `quorate service list`

@@ -11,7 +11,7 @@ next-apply = Next: `quorate status{ $file }` shows health and failure tolerance;
 step-waits = { $step } is waiting: { $what }
 note-step-starting = readiness checks are in progress
 steps-for-one-reason = { counted-steps } { $why }
-host-skipped = { $reason }. Skipped this host; rerun this command when it is reachable
+host-skipped = { $reason }. Skipped this host; run `quorate { $command }` when it is reachable
 status-also-on = { $what } (also on { $others })
 status-members-unreachable = host unreachable: { $hosts }
 

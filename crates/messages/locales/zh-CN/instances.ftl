@@ -66,6 +66,7 @@ note-service-stop-incomplete = { $host } 上的停止操作没有完成，可能
 note-service-stop-unconfirmed = { $service } 在 { $host } 上可能仍有进程。请查看 `quorate service list`，结束这些进程，再次运行 `quorate service stop { $service }`
 note-service-start-preview = 将在 { $hosts } 上启动 { $service }
 note-service-start-skips-unreachable = { $host } 的状态未知，将跳过它。它恢复后，请再次运行 `quorate service start { $service }`
+note-service-start-isolated = 网络分区已隔离 { $hosts }：其上的实例会启动，但在分区结束前可能无法通过健康检查
 note-service-start-skips-undeployed = { $service } 尚未部署到 { $host }。请随后运行 `quorate apply`，在该主机上启动它
 note-service-start-incomplete = { $host } 上的启动操作没有完成。请排除原因，再次运行 `quorate service start { $services }`
 note-service-start-nowhere = { $service } 没有启动：它没有部署在任何可连接的主机上。请查看 `quorate service list`

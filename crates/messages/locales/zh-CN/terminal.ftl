@@ -11,7 +11,7 @@ next-apply = 下一步：`quorate status{ $file }` 显示健康状态和可容�
 step-waits = { $step } 在等待：{ $what }
 note-step-starting = 正在进行就绪检查
 steps-for-one-reason = { $steps } 步{ $why }
-host-skipped = { $reason }。已跳过此主机；主机恢复后请重新运行此命令
+host-skipped = { $reason }。已跳过此主机；主机恢复后请运行 `quorate { $command }`
 status-also-on = { $what }（{ $others } 也一样）
 status-members-unreachable = 主机不可达：{ $hosts }
 

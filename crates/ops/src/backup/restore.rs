@@ -68,7 +68,10 @@ pub async fn restore_stopping(
     let Some(load) = load else { return source.test_restore(&mut client).await };
     let Checked { promoted, age } = source.check(&mut client, &load).await?;
     let mut preview = preview(&source.backup, &source.until, &load, promoted.as_ref());
-    preview.add_cautions(describe_other_services(&applied.cluster, &load, services));
+    if describe_other_services(&applied.cluster, &load, services).is_some() {
+        let stopped = boxed(|| service::stopped(&applied.cluster, &mut client.fleet)).await;
+        preview.add_cautions(describe_other_services(&applied.cluster, &load, &[services, &stopped].concat()));
+    }
     preview.add_cautions(age.map(|age| describe_omitted_writes(&load, age)));
     session.confirm(&preview, Question::LoadBackup, Note::new("restore-declined")).await?;
     if services.is_empty() {
@@ -216,7 +219,7 @@ fn describe_omitted_writes(load: &Load, DataAge { as_of_s, age_s }: DataAge) -> 
     note.with("since_ms", as_of_s.saturating_mul(1000))
 }
 
-/// Names the services that use the replaced data, unless this restore stops them.
+/// Names the services that use the replaced data, unless they are or will be `stopped`.
 fn describe_other_services(cluster: &Cluster, load: &Load, stopped: &[String]) -> Option<Note> {
     let schemas: Vec<_> = match &load.piece {
         LoadScope::Tables(tables) => tables.iter().map(|table| table.schema.as_str()).collect(),
@@ -230,7 +233,9 @@ fn describe_other_services(cluster: &Cluster, load: &Load, stopped: &[String]) -
 /// Parses a time, a GTID or `latest`. The default is the time of the backup.
 pub fn parse_recovery_target(text: Option<&str>) -> Result<RecoveryTarget, Failure> {
     let Some(text) = text else { return Ok(RecoveryTarget::Backup) };
-    backup::parse_until(text).ok_or_else(|| Failure::input(Note::new("backup-bad-moment").with("value", text)))
+    // Chinese input methods type full-width digits and punctuation.
+    let ascii: String = text.chars().map(|c| model::ascii_equivalent(c).unwrap_or(c)).collect();
+    backup::parse_until(&ascii).ok_or_else(|| Failure::input(Note::new("backup-bad-moment").with("value", text)))
 }
 
 /// Describes the parsed target, so that the operator notices a wrong time zone before confirming.
@@ -267,7 +272,8 @@ fn select_backup(name: &str, until: &RecoveryTarget, backups: &[ListedBackup]) -
     let first = backups.iter().filter(|b| b.failed.is_none()).map(rank).min().map(|(_, ended_s)| ended_s);
     found.map(|b| b.record.name.clone()).ok_or_else(|| match (name, first) {
         ("latest", Some(at_s)) => Note::new("backup-none-before").with("first", backup::format_time(at_s)),
-        ("latest", None) => Note::new("backup-none-yet"),
+        ("latest", None) if backups.is_empty() => Note::new("backup-none-yet"),
+        ("latest", None) => Note::new("backup-all-damaged"),
         _ => Note::new("backup-none-such").with("backup", name),
     })
 }

@@ -43,6 +43,7 @@ pub async fn stop(session: &Session, file: &ClusterFile, names: &[String]) -> Re
 }
 
 /// Succeeds once the instances pass their health checks. Those on unreachable hosts are skipped, and stay stopped.
+/// Those behind a network partition are started, but not awaited.
 pub async fn start(session: &Session, file: &ClusterFile, names: &[String]) -> Result<Switched, Failure> {
     switch(session, file, names, Direction::Start).await
 }
@@ -142,6 +143,10 @@ impl Request<'_> {
             Direction::Stop => start_stop::stop(observed, &self.services)?,
             Direction::Start => {
                 preview.add_cautions(found.instances.iter().filter(|it| self.is_selected(it)).filter_map(skip_note));
+                let isolated = seen.isolated_hosts();
+                let caution =
+                    Note::new("service-start-isolated").with("hosts", comma_separated(isolated.iter().copied()));
+                preview.add_cautions((!isolated.is_empty()).then_some(caution));
                 start_stop::start(observed, &self.services)
             }
         };

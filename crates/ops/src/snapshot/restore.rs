@@ -1,8 +1,11 @@
 //! Restores a snapshot on one etcd member, and has the others join it.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use components::kubernetes::authorities::unenrol;
+use model::Cluster;
+use planner::Plan;
 use runner::actions::snapshot::{self, GroupStatus, Steps};
 use runner::{Fleet, Report};
 use wire::Note;
@@ -55,6 +58,8 @@ pub(crate) struct PreparedRestore {
     /// The mode of the run in which the other members join.
     mode: Mode,
     ca_warning: Option<Note>,
+    /// What that run restarts or changes apart from etcd.
+    pending_warning: Option<Note>,
 }
 
 impl PreparedRestore {
@@ -94,13 +99,15 @@ impl PreparedRestore {
         };
         let with_data = comma_separated(members.with_data.iter().chain(&members.absent));
         if !with_data.is_empty() && !options.replace {
-            let note =
-                if members.is_serving { Note::new("snapshot-etcd-works") } else { Note::new("snapshot-etcd-has-data") };
-            return Err(Failure::input(fleet.add_connection_errors(note.with("hosts", with_data))));
+            return Err(Failure::input(match members.is_serving {
+                true => Note::new("snapshot-etcd-works").with("hosts", with_data),
+                false => fleet.add_connection_errors(Note::new("snapshot-etcd-has-data").with("hosts", with_data)),
+            }));
         }
         let mode = Mode { restored_cas: authorities, encryption_keys, ..mode };
-        check_rejoin(session, file, &mode).await?;
-        Ok(Self { options, etcd, fleet, members, mode, ca_warning })
+        let rejoin = check_rejoin(session, file, &mode).await?;
+        let pending_warning = pending_changes_warning(cluster, &rejoin, etcd.component().unwrap_or(components::ETCD));
+        Ok(Self { options, etcd, fleet, members, mode, ca_warning, pending_warning })
     }
 
     fn minor_version_warning(&self, file: &ClusterFile) -> Option<Note> {
@@ -109,9 +116,12 @@ impl PreparedRestore {
 
     /// The warnings for the preview of another workflow.
     pub fn cautions(&self, file: &ClusterFile) -> impl Iterator<Item = Note> {
-        [self.minor_version_warning(file), self.ca_warning.clone(), database_warning(&self.members)]
-            .into_iter()
-            .flatten()
+        [self.minor_version_warning(file), self.ca_warning.clone()].into_iter().flatten().chain(self.side_effects(file))
+    }
+
+    fn side_effects(&self, file: &ClusterFile) -> impl Iterator<Item = Note> {
+        let singletons = singleton_warning(&file.cluster).filter(|_| self.etcd.instance == EtcdInstance::Cluster);
+        [singletons, self.pending_warning.clone(), database_warning(&self.members)].into_iter().flatten()
     }
 
     /// Performs the restore. `extra_steps` run after the data has been replaced, and before Kubernetes starts again.
@@ -157,7 +167,7 @@ fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<EtcdTa
 }
 
 /// Checks the run in which the members rejoin, before any data is replaced.
-async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Result<(), Failure> {
+async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Result<Plan, Failure> {
     let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), mode).await?;
     runner::execution::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
 }
@@ -191,11 +201,72 @@ fn preview(file: &ClusterFile, prepared: &PreparedRestore, name: &str) -> Previe
         };
         preview.add(Level::Info, note.with("hosts", comma_separated(&members.absent)));
     }
-    preview.add_cautions(database_warning(members));
+    preview.add_cautions(prepared.side_effects(file));
     preview
 }
 
 fn database_warning(members: &GroupStatus) -> Option<Note> {
     let hosts = comma_separated(&members.required_but_unreachable);
     (!hosts.is_empty()).then(|| Note::new("snapshot-database-waits").with("hosts", hosts))
+}
+
+/// A singleton stops when its lease cannot be renewed.
+fn singleton_warning(cluster: &Cluster) -> Option<Note> {
+    let singletons = cluster.services.iter().filter(|it| it.is_singleton());
+    let names = Vec::from_iter(singletons.map(|it| it.name.as_str())).join(", ");
+    (!names.is_empty()).then(|| Note::new("snapshot-singletons-stop").with("services", names))
+}
+
+/// The members rejoin in an ordinary run, which also applies every change that is still pending on a host.
+fn pending_changes_warning(cluster: &Cluster, rejoin: &Plan, etcd: &str) -> Option<Note> {
+    let pending = rejoin.steps.iter().filter(|step| step.component != etcd && !step.changes.is_empty());
+    let parts = BTreeSet::from_iter(pending.flat_map(|step| step.disrupted_parts(cluster)));
+    let parts = Vec::from_iter(parts).join(", ");
+    (!parts.is_empty()).then(|| Note::new("snapshot-applies-pending").with("componentList", parts))
+}
+
+#[cfg(test)]
+mod tests {
+    use planner::plan::{ChangeKind, PlannedChange, Stage, Step};
+
+    use super::*;
+
+    fn restart(component: &str, unit: &str) -> Step {
+        let change =
+            PlannedChange { key: format!("unit:{unit}"), kind: ChangeKind::Restart, changes: vec![], drift: false };
+        Step {
+            id: format!("{component}/node1/run"),
+            number: 0,
+            component: component.to_owned(),
+            host: "node1".into(),
+            stage: Stage::Run,
+            resources: vec![],
+            changes: vec![change],
+            needs: vec![],
+            awaits: vec![],
+            disturbs: true,
+            blocked: None,
+            limit_s: 0,
+        }
+    }
+
+    #[test]
+    fn the_confirmation_names_the_singletons_and_the_pending_changes() {
+        let services = "  services:
+    - { name: web, role: control, run: { command: [/bin/web] } }
+    - { name: jobs, role: control, run: { once: true, command: [/bin/jobs] } }
+  storage: { glusterfs: {}, mounts: [{ path: /shared }] }
+";
+        let preset = model::preset(model::Preset::ThreeNode).replace("roles: [control", "roles: [storage, control");
+        let cluster = model::parse(&(preset + services)).unwrap();
+        assert_eq!(singleton_warning(&cluster).unwrap().args["services"], "jobs");
+        let pending = |steps| {
+            let (cluster_name, absent, leftovers, differs, remarks) = Default::default();
+            let plan = Plan { cluster: cluster_name, steps, absent, leftovers, differs, remarks };
+            pending_changes_warning(&cluster, &plan, "etcd").map(|note| note.args["componentList"].clone())
+        };
+        let (etcd, web) = (restart("etcd", "etcd.service"), restart("service", &wire::service::unit("web")));
+        assert_eq!(pending(vec![etcd.clone()]), None);
+        assert_eq!(pending(vec![etcd, web]).as_deref(), Some("service/web"));
+    }
 }

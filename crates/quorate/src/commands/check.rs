@@ -28,8 +28,7 @@ pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         render::warning(note, texts);
     }
     let (refused, mut local_warnings) = local_findings(&session, &file.cluster, texts);
-    let end_of_life = report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts);
-    local_warnings.extend(end_of_life.map(render::file::without_code));
+    local_warnings.extend(report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts));
     local_warnings.extend(components::database_backup_warning(&file.cluster).map(|note| warning(&note, texts)));
     local_warnings.extend(uploads.missing().map(|note| warning(&note, texts)));
     let missing_notes = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
@@ -102,7 +101,7 @@ fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool,
         !reasons.is_empty() || conflicts.iter().any(|(severity, ..)| *severity == components::Severity::Error);
     let refusals =
         reasons.into_iter().map(|why| Line::new(Tone::Warning, "apply-would-refuse", &[("why", why)], texts));
-    let warnings = report::warnings::component_warnings(cluster, texts).into_iter().map(render::file::without_code);
+    let warnings = report::warnings::component_warnings(cluster, texts);
     let notes = certificate_notes.iter().chain(&files.unreadable).map(|note| warning(note, texts));
     (refused, refusals.chain(warnings).chain(notes).collect())
 }

@@ -76,7 +76,7 @@ pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure>
     render::result(&to_json(&destroyed.hosts));
     show(&destroyed.hosts, args.json, texts);
     for (host, note) in &destroyed.unreachable {
-        eprintln!("{}", report::run::skipped_host(host, note, texts));
+        eprintln!("{}", report::run::skipped_host_needing("destroy", host, note, texts));
     }
     Ok(ExitCode::from(if destroyed.is_complete() { exit::DONE } else { exit::FAILED }))
 }

@@ -150,13 +150,7 @@ fn line_numbers(problems: &[&Problem]) -> String {
 pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<Line> {
     let missing_key = missing_public_key(cluster)
         .map(|path| Line::new(Tone::Warning, "key-public-missing", &[("path", path)], texts));
-    report::warnings::file_warnings(cluster, texts).into_iter().map(without_code).chain(missing_key).collect()
-}
-
-/// A warning that `report` provides only as text.
-pub fn without_code(text: String) -> Line {
-    let details = messages::Details::default();
-    Line { tone: Tone::Warning, code: String::new(), text, details, subject: None, commands: vec![] }
+    report::warnings::file_warnings(cluster, texts).into_iter().chain(missing_key).collect()
 }
 
 /// A public key selects a key in ssh-agent. If the file does not exist, the private key was probably meant.

@@ -43,7 +43,7 @@ mod tests {
                 _ => State::Healthy,
             },
             leads: BTreeSet::new(),
-            cut_off_from: BTreeSet::new(),
+            isolated: false,
             notes: vec![],
         };
         let hosts: Vec<_> = (1..=21).map(host).collect();

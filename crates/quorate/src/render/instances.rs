@@ -24,7 +24,7 @@ pub fn show(instances: &[Instance], texts: &Texts) {
     let mut rows = vec![COLUMNS.map(|id| texts.plain(id)).to_vec()];
     rows.extend(instances.iter().map(|instance| row(instance, texts)));
     let styles = instances.iter().map(|instance| match (instance.health, instance.state) {
-        _ if instance.stopped => WARN,
+        _ if instance.is_stopped() => WARN,
         (InstanceHealth::Unhealthy, _) => BAD,
         (_, UnitState::Unknown) => WARN,
         _ => anstyle::Style::new(),

@@ -78,7 +78,10 @@ mod tests {
     fn only_a_skipped_host_gets_the_advice_to_rerun() {
         let note = Note::new("host-unreachable").with("error", "ETIMEDOUT");
         for texts in ["en", "zh"].map(|language| Texts::choose(Some(language))) {
-            let (status, advice) = (texts.note(&note), texts.get("host-skipped", &[("reason", String::new())]));
+            let (status, advice) = (
+                texts.note(&note),
+                texts.get("host-skipped", &[("reason", String::new()), ("command", "apply".to_owned())]),
+            );
             assert!(status.ends_with("ETIMEDOUT"), "{status}");
             assert_eq!(skipped_host(&"a".into(), &note, &texts).text, format!("{status}{advice}"));
         }

@@ -306,7 +306,7 @@ mod tests {
             reached: false,
             state: State::Lost,
             leads: BTreeSet::new(),
-            cut_off_from: BTreeSet::new(),
+            isolated: false,
             notes: vec![Note::new("host-unreachable")],
         };
         for (code, is_suggested) in [("host-older", true), ("remove-then-apply", false), ("removal-not-ended", false)] {
@@ -334,7 +334,7 @@ mod tests {
             reached,
             state: State::Degraded,
             leads: BTreeSet::new(),
-            cut_off_from: BTreeSet::new(),
+            isolated: false,
             notes: vec![],
         };
         let health = Health {

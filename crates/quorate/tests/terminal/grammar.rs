@@ -167,3 +167,10 @@ fn check_lists_its_warnings_as_strings_and_with_codes() {
     assert!(details["message"].is_string() && details["message"] == document["warnings"][0], "{document}");
     assert!(details["code"].as_str().is_some_and(|code| code.contains("backup")), "{document}");
 }
+
+#[test]
+fn a_recovery_target_may_have_full_width_punctuation() {
+    let ended =
+        with_loopback_files(&[]).shell("$quorate backup verify db latest --until '2026-11-20 12：05：00' --json");
+    assert_eq!(ended.json()["errors"][0]["file"], "cluster.yaml", "{ended:?}");
+}

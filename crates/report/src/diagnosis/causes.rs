@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use components::{Capability, Losses, Scope, Subject};
 use model::{Cluster, HostName};
-use planner::health::{CapabilityHealth, Health, State};
+use planner::health::{CapabilityHealth, Health, HostHealth, State};
 use wire::Note;
 
 use super::codes::{self, Effect};
@@ -216,23 +216,25 @@ impl<'h> Search<'h> {
         self.causes.sort_by_key(|cause| cause.kind);
     }
 
-    /// Adds the hosts that are cut off from at least as many hosts as those are. One broken path is not a partition.
     fn add_partition(&mut self) {
-        let hosts = &self.health.hosts;
-        let reached = hosts.iter().filter(|host| host.reached).count();
-        for host in hosts.iter().filter(|host| !host.cut_off_from.is_empty()) {
-            let cuts = host.cut_off_from.len();
-            let mut peers = hosts.iter().filter(|peer| host.cut_off_from.contains(&peer.host));
-            if (cuts > 1 || reached == 2) && peers.all(|peer| peer.cut_off_from.len() <= cuts) {
-                self.cause(Kind::Partitioned, None).hosts.insert(&host.host);
-            }
+        let health = self.health;
+        for host in health.hosts.iter().filter(|host| host.isolated) {
+            self.cause(Kind::Partitioned, None).hosts.insert(&host.host);
         }
+    }
+
+    /// The hosts that a finding reports as not having joined etcd, as after a restore that they missed.
+    fn unjoined_hosts(&self, note: &Note) -> Vec<&'h HostHealth> {
+        let missing = note.args.get("missing").filter(|_| note.code == codes::ETCD_MEMBERS_DIFFER);
+        let names: Vec<_> = missing.into_iter().flat_map(|names| names.split(", ")).collect();
+        self.health.hosts.iter().filter(|it| names.contains(&it.host.as_str())).collect()
     }
 
     /// Adds a finding that describes a fault of a whole host. Returns whether it is one.
     fn add_host_fault(&mut self, finding: Finding<'h>) -> bool {
         let Finding { host, note, .. } = finding;
         let suspects = host.map(|host| wire::network::suspect_hosts(note, host.as_str())).unwrap_or_default();
+        let unjoined = self.unjoined_hosts(note);
         if !suspects.is_empty() {
             let hosts = self.health.hosts.iter().map(|it| &it.host).filter(|host| suspects.contains(&host.as_str()));
             let cause = self.cause(Kind::ImpairedNetwork, None);
@@ -242,6 +244,10 @@ impl<'h> Search<'h> {
             self.record_failure(finding);
             let cause = self.cause(Kind::DiskFull, None);
             cause.hosts.extend(host);
+            cause.findings.push(finding);
+        } else if unjoined.iter().any(|it| it.reached) {
+            let cause = self.cause(Kind::UnfinishedChange, finding.component);
+            cause.hosts.extend(unjoined.iter().filter(|it| it.reached).map(|it| &it.host));
             cause.findings.push(finding);
         } else if note.code == codes::START_AGENT {
             self.cause(Kind::UnresponsiveAgent, None).findings.push(finding);
@@ -298,6 +304,18 @@ impl<'h> Search<'h> {
         };
         let of_partition =
             |cause: &Cause<'_>| cause.kind == Kind::Partitioned && follows_partition(finding, &cause.hosts);
+        // A singleton's lease controller starts after the local etcd.
+        let of_unjoined = |cause: &Cause<'_>| match cause.kind {
+            Kind::UnfinishedChange => {
+                finding.host.is_some_and(|host| cause.hosts.contains(host))
+                    && (finding.component == cause.component
+                        || (finding.note.code == codes::UNIT_NOT_ACTIVE && affects_all(cause)))
+            }
+            kind => {
+                kind.is_absent_host()
+                    && self.unjoined_hosts(finding.note).iter().any(|it| cause.hosts.contains(&it.host))
+            }
+        };
         let by_code = || match codes::effect(finding.note)? {
             Effect::Of(capability) => {
                 let scope = self.scope(&Subject { capability, service: None })?;
@@ -320,6 +338,7 @@ impl<'h> Search<'h> {
         };
         find(&of_partition)
             .or_else(|| find(&on_faulty_host))
+            .or_else(|| find(&of_unjoined))
             .or_else(by_code)
             .or_else(|| find(&affects_all).filter(|_| is_predicted()))
     }

@@ -6,6 +6,8 @@ use wire::{Note, code};
 
 pub(super) const AGENT: &str = "agent";
 pub(super) const DISK_FULL: [&str; 2] = [code::DISK_FULL, code::DISK_INODES_EXHAUSTED];
+pub(super) const ETCD_MEMBERS_DIFFER: &str = "etcd-members-differ";
+pub(super) const UNIT_NOT_ACTIVE: &str = "unit-not-active";
 /// Warnings that no failure causes, even if their member has also failed.
 pub(super) const INDEPENDENT: [&str; 3] = ["disk-filling", "disk-inodes-scarce", "certificate-expiring"];
 /// The hosted console's remedy for hosts whose agents do not respond, and its notes on their members.
@@ -33,6 +35,7 @@ pub(super) fn effect(note: &Note) -> Option<Effect> {
         "etcd-no-leader"
         | "etcd-no-quorum"
         | "replication-no-etcd"
+        | "galera-recovery-no-etcd"
         | "once-no-etcd"
         | wire::FAILSAFE
         | wire::NO_FAILOVER => Effect::Of(Capability::Coordination),

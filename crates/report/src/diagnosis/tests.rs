@@ -12,18 +12,26 @@ const SERVICES: &str = "  services:
       health: { command: [/bin/check] }
     - { name: plain, role: control, run: { unit: plain } }
 ";
+/// A singleton needs shared storage, so both are added only for the faults that name it.
+const SINGLETON: &str = "    - { name: jobs, role: control, run: { once: true, command: [/bin/jobs] } }
+  storage: { glusterfs: {}, mounts: [{ path: /shared }] }
+";
 /// What the survivor of three hosts reports.
 const WITHOUT_QUORUM: &str = "node1 dead, node2 dead, node3 etcd etcd-no-leader, node3 replication replication-not-receiving, \
     node3 balancer haproxy-no-writer, node3 service/web service-unwell";
 
 /// Diagnoses three hosts with replication. Each fault is `HOST dead`, `HOST maintenance`, `HOST misses PEER+PEER` or
-/// `HOST COMPONENT CODE`. A code that ends in `?` is the warning of a probe that passes.
+/// `HOST COMPONENT CODE`. A code that ends in `?` is the warning of a probe that passes. A missing member is node1.
 fn diagnose(faults: &str, language: &str) -> Diagnosis {
     let file = format!("{}{SERVICES}", include_str!("../../../../examples/replication.yaml"));
     let file = file
         .replace("  endpoints:\n", "  endpoints:\n    - { name: database-read, vip: 10.88.0.102, ports: [3308] }\n");
     let file =
         file.replace("    schemas:", "    backup: { to: { directory: { host: node2, path: /backup } } }\n    schemas:");
+    let file = match faults.contains("service/jobs") {
+        true => file.replace("roles: [control", "roles: [storage, control") + SINGLETON,
+        false => file,
+    };
     let cluster = model::parse(&file).unwrap();
     let holder = if faults.contains("node3 dead") { "node2" } else { "node3" };
     let passing = |host: &model::Host| {
@@ -47,8 +55,8 @@ fn diagnose(faults: &str, language: &str) -> Diagnosis {
         if let [_, component, code] = words[..] {
             let mut own = reports.get_mut(&host).unwrap().iter_mut();
             let report = own.find(|it| it.component == component && it.note.is_none()).unwrap();
-            (report.ok, report.note) =
-                (code.ends_with('?'), Some(Note::new(code.trim_end_matches('?')).with("unit", component)));
+            let note = Note::new(code.trim_end_matches('?')).with("unit", component).with("missing", "node1");
+            (report.ok, report.note) = (code.ends_with('?'), Some(note));
             continue;
         }
         remarks.extend((words[1] == "maintenance").then(|| Note::new("host-maintenance").with("host", &host)));
@@ -74,6 +82,7 @@ fn symptoms_fold_under_their_cause() {
         node3 replication replication-no-primary, node1 balancer haproxy-no-writer, node2 service/web service-unwell";
     let partition = "node2 misses node1+node3, node1 misses node2, node3 misses node2, node2 etcd etcd-no-leader, \
         node2 replication database-silent, node2 service/plain service-unwell, node1 replication replication-asynchronous?";
+    let missed_restore = "node1 etcd etcd-silent, node1 service/jobs unit-not-active, node2 etcd etcd-members-differ?";
     for (faults, expected) in [
         ("node1 dead", "unreachable node1"),
         (partition, "partitioned node2"),
@@ -85,6 +94,8 @@ fn symptoms_fold_under_their_cause() {
         ("node1 service/web service-unwell, node2 service/web service-unwell", "failed service/web node1 node2"),
         ("node2 agent network-impaired?, node2 etcd etcd-silent, node2 vip network-yields", "impaired-network node2"),
         ("node1 etcd etcd-silent, node2 etcd etcd-silent, node3 etcd etcd-no-leader", "failed etcd node1 node2"),
+        ("node1 dead, node2 etcd etcd-members-differ?", "unreachable node1"),
+        (missed_restore, "unfinished-change etcd node1"),
         (database_stopped, "failed replication node1 node2"),
     ] {
         assert_eq!(causes(faults), [expected], "{faults}");
@@ -103,6 +114,7 @@ fn an_unrelated_second_failure_is_a_cause_of_its_own() {
         (WITHOUT_QUORUM, "node3 service/plain service-unwell", "failed service/plain node3"),
         (WITHOUT_QUORUM, "node3 etcd disk-filling?", "warning etcd node3"),
         (WITHOUT_QUORUM, "node3 replication disk-full", "disk-full node3"),
+        ("node2 etcd etcd-members-differ?", "node1 service/plain unit-not-active", "failed service/plain node1"),
         ("node2 etcd disk-full", "node2 gateway haproxy-silent", "failed gateway node2"),
         ("node1 service/web service-unwell", "node2 balancer haproxy-no-writer", "failed balancer node2"),
         ("node1 vip unit-not-active", "node2 replication replication-asynchronous?", "warning replication node2"),

@@ -90,11 +90,11 @@ fn check_removal(cluster: &Cluster, fleet: &Fleet, seen: &mut FleetFacts, leavin
     require_no_findings(preflight::after_removal(cluster, &seen.facts, leaving), fleet)
 }
 
-/// Checks the run that follows a snapshot restore. The state of the members is not checked: the restore replaces it.
-pub async fn after_restore(options: &ApplyOptions, fleet: &mut Fleet) -> Result<(), Error> {
+/// Plans the run that follows a snapshot restore. The state of the members is not checked: the restore replaces it.
+pub async fn after_restore(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan, Error> {
     let seen = observe_with(options, fleet, &BTreeMap::new()).await?;
     require_no_findings(preflight::after_restore(&options.cluster, &seen.facts), fleet)?;
-    plan_ahead(options, fleet, &seen).await.map(drop)
+    plan_ahead(options, fleet, &seen).await
 }
 
 async fn observe_with(

@@ -86,7 +86,7 @@ impl Transcript {
     }
 
     pub fn add_warnings(&mut self, cluster: Cluster) {
-        let warning = |text: String| Block::Message { tone: api::Tone::Warning, message: Message::plain(text) };
+        let warning = |line: Line| Block::Message { tone: api::Tone::Warning, message: line.into() };
         self.add(move |texts| report::warnings::file_warnings(&cluster, texts).into_iter().map(warning).collect());
     }
 

@@ -67,6 +67,11 @@ impl Site {
         let lines: Vec<_> = event["text"].as_str().unwrap().lines().collect();
         assert!(lines[1].says(&notified), "the cause follows the subject");
         assert_eq!(lines.iter().filter(|line| line.says(msg!("note-event-cause"))).count(), 1);
+        let status: Value = serde_json::from_str(&self.demo.run(&["status", "--json"]).stdout).unwrap();
+        let impact = status["diagnosis"]["impact"].to_string();
+        let notifies = |id: &Expected| lines.iter().any(|line| line.says(id));
+        assert_eq!(notifies(&msg!("note-event-lost")), impact.says(msg!("note-impact-outage")), "{status:#}");
+        assert_eq!(notifies(&msg!("note-event-no-margin")), impact.says(msg!("note-impact-fragile")), "{status:#}");
     }
 }
 

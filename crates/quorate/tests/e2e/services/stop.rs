@@ -1,6 +1,8 @@
 //! `service stop` and `service start`.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
+
+use lab::Cut;
 
 use crate::messages::{Says, msg};
 use crate::storage::singleton::{FILE, with_bricks};
@@ -65,6 +67,16 @@ fn stopped_services_stay_stopped_until_they_are_started() {
     demo.assert_plan_is_empty();
     eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
     assert!(demo.run(&["history", "--json"]).expect(0).stdout.contains("service stop web store"));
+
+    demo.run(&["service", "stop", "store", "--yes"]).expect(0);
+    demo.lab.cut(Cut::Between(vec!["node1".into()], vec!["node2".into(), "node3".into()])).unwrap();
+    eventually("the partition is reported", LIMIT, || demo.status().stdout.says(msg!("note-cause-partitioned")));
+    let began = Instant::now();
+    let started = demo.run(&["service", "start", "store", "--yes"]).expect(3);
+    assert!(began.elapsed() < LIMIT, "{started:?}");
+    assert!((started.stdout + &started.stderr).says(msg!("note-service-start-isolated", hosts = "node1")));
+    demo.lab.heal().unwrap();
+    eventually("the standby is healthy", 2 * LIMIT, || demo.status().code == 0);
 
     demo.run(&["service", "stop", "web", "store", "--yes"]).expect(0);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
