@@ -78,7 +78,8 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     let host = recovery.config.host.clone();
     worker::start("upkeep", move || run_local_repairs(&host))?;
     worker::start("bypass", watch_for_unreplicated_writes)?;
-    worker::start("hazards", scan_for_hazards)?;
+    let applier_threads = recovery.config.applier_threads;
+    worker::start("hazards", move || scan_for_hazards(applier_threads))?;
     let (me, mut session) = (recovery.config.host.clone(), None);
     loop {
         let next = Instant::now() + ROUND_INTERVAL;
@@ -157,14 +158,21 @@ fn watch_for_unreplicated_writes() {
     }
 }
 
-fn scan_for_hazards() {
+fn scan_for_hazards(applier_threads: Option<u32>) {
     let mut has_log_failed = false;
     loop {
         let started = Instant::now();
-        match Session::open(SCAN_TIMEOUT).map(|mut session| safeguards::publish_hazard(&mut session)) {
-            Ok(Ok(has_failed)) => has_log_failed = has_failed,
-            Ok(Err(error)) => tracing::warn!(%error, "cannot check the binary log and the tables' engines"),
-            Err(_) => {}
+        if let Ok(mut session) = Session::open(SCAN_TIMEOUT) {
+            match safeguards::publish_hazard(&mut session) {
+                Ok(has_failed) => has_log_failed = has_failed,
+                Err(error) => tracing::warn!(%error, "cannot check the binary log and the tables' engines"),
+            }
+            if !has_log_failed
+                && pause::current().is_none()
+                && let Err(error) = galera::appliers::adjust(&mut session, applier_threads)
+            {
+                tracing::warn!(%error, "cannot set the number of applier threads");
+            }
         }
         // After a log failure, scan often, so that the advice to restart the server is cleared soon after the restart.
         let pause = (started.elapsed() * SCAN_PAUSE_FACTOR).clamp(5 * ROUND_INTERVAL, SCAN_TIMEOUT);

@@ -1,9 +1,11 @@
 //! Usage of the filesystems that engines write to.
 
-use std::fs;
 use std::io::{self, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::sync::mpsc;
+use std::time::{Duration, Instant};
+use std::{fs, iter, thread};
 
 use net::probes::ProbeResult;
 use rustix::fs::{Mode, OFlags};
@@ -60,6 +62,24 @@ pub fn flush_test_block(directory: &Path) -> io::Result<()> {
     let mut file = fs::File::from(rustix::fs::open(directory, flags, Mode::RUSR)?);
     file.write_all(&[0; 4096])?;
     file.sync_data()
+}
+
+/// The shortest of several flushes in the directory, or in its nearest existing ancestor. Other I/O only ever adds
+/// time, so the minimum is the most repeatable figure.
+pub fn flush_time(directory: &Path) -> Option<Duration> {
+    const SAMPLES: usize = 16;
+    let directory = directory.ancestors().find(|path| path.is_dir())?.to_owned();
+    let (deadline, (sender, samples)) = (Instant::now() + Duration::from_secs(1), mpsc::channel());
+    // A hung disk must not delay the host's other facts.
+    thread::spawn(move || {
+        for _ in 0..SAMPLES {
+            let started = Instant::now();
+            if flush_test_block(&directory).is_err() || sender.send(started.elapsed()).is_err() {
+                return;
+            }
+        }
+    });
+    iter::from_fn(|| samples.recv_timeout(deadline.saturating_duration_since(Instant::now())).ok()).min()
 }
 
 pub(crate) fn assess_usage(directory: &Path, disk: &Disk) -> ProbeResult {

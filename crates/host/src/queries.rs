@@ -49,6 +49,7 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::External { server, schemas } => Fact::External(external::collect_facts(server, schemas)),
         FactQuery::Firewall(openings) => Fact::Firewall(firewall::blocked_traffic(openings)),
         FactQuery::Disk(directory) => Fact::Disk(disk::usage_of_directory(directory)),
+        FactQuery::FlushTime(directory) => Fact::FlushTime(disk::flush_time(directory)),
         FactQuery::Printed { run, input } => Fact::Printed(command_output(run, input.as_deref())),
         FactQuery::ServerSettings { path, content } => {
             Fact::ServerSettings(mariadb::settings::find_rejection(path, content))

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -149,6 +150,8 @@ pub enum FactQuery {
     Firewall(Vec<FirewallRule>),
     /// The filesystem of an engine's data directory.
     Disk(PathBuf),
+    /// How long a flush takes on the filesystem that has, or will have, this directory.
+    FlushTime(PathBuf),
     /// The output of this command. It is an argument list, and never runs in a shell.
     Printed {
         run: Vec<String>,
@@ -228,6 +231,7 @@ impl FactQuery {
             Self::VridsAt(address) => format!("vrids:{address}"),
             Self::Firewall(_) => "firewall".to_owned(),
             Self::Disk(path) => format!("disk:{}", path.display()),
+            Self::FlushTime(path) => format!("flushTime:{}", path.display()),
             Self::Printed { run, .. } => format!("printed:{}", run.join(" ")),
             Self::ServerSettings { .. } => "serverSettings".to_owned(),
             Self::ServiceCheck { name, .. } => format!("serviceCheck:{name}"),
@@ -268,6 +272,8 @@ pub enum Fact {
     Firewall(Option<BlockedTraffic>),
     /// `None`: there is no such directory yet.
     Disk(Option<Disk>),
+    /// `None` if it cannot be measured.
+    FlushTime(Option<Duration>),
     /// `Err` holds the last output of a command that failed or could not be run.
     Printed(Result<String, String>),
     /// The status and the beginning of the body; `Err`: why there is no answer.

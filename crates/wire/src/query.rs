@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
+use std::time::Duration;
 
 use crate::facts::{DirectoryFacts, EtcdMember, GaleraPosition, ReplicaFacts};
 use crate::{
@@ -72,6 +73,7 @@ queries! {
     exists(path: impl Into<PathBuf>): Exists[path.into()] => Exists(bool);
     directory(path: impl Into<PathBuf>): Directory[path.into()] => Directory(DirectoryFacts);
     disk(path: impl Into<PathBuf>): Disk[path.into()] => Disk(Option<Disk>);
+    flush_time(path: impl Into<PathBuf>): FlushTime[path.into()] => FlushTime(Option<Duration>);
     printed(run: Vec<String>, input: Option<PathBuf>): Printed { run, input } => Printed(Output);
     kernel(oldest: (u32, u32), modules: Vec<String>): Kernel { oldest, modules } => Obstacle(Option<Note>);
 

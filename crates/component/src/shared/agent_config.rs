@@ -202,6 +202,9 @@ pub struct GaleraRecoveryConfig {
     pub flag: PathBuf,
     /// The content of the flag file.
     pub lead: String,
+    /// See [`model::Galera::applier_threads`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applier_threads: Option<u32>,
 }
 
 /// A configuration as pretty-printed JSON, sorted by key.

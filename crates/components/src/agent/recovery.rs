@@ -37,5 +37,6 @@ fn configuration(at: HostFacts<'_>) -> String {
         etcd: etcd_access(at.cluster),
         flag: group::BOOTSTRAP_ENV_FILE.into(),
         lead: group::BOOTSTRAP_OPTION.to_owned(),
+        applier_threads: mode::galera(at.cluster).and_then(|settings| settings.applier_threads),
     })
 }

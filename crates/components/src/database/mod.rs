@@ -2,6 +2,7 @@
 
 pub(crate) mod arbitrator;
 pub(crate) mod balancer;
+mod commit_rate;
 pub(crate) mod external;
 pub(crate) mod galera;
 pub(crate) mod mariadb;

@@ -57,8 +57,9 @@ pub fn is_disconnected() -> bool {
 
 /// Whether a replicated write waits for a client's lock. A long statement is different: it delays all members.
 pub fn is_applier_locked(session: &mut Session) -> Result<bool, SessionError> {
-    // MariaDB 10.11 calls this state "Waiting to execute in isolation".
-    let query = "SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%'";
+    // MariaDB 10.11 calls this state "Waiting to execute in isolation". Parallel appliers also wait for each other.
+    let query = "SELECT ID FROM information_schema.PROCESSLIST \
+        WHERE USER = 'system user' AND STATE LIKE 'Waiting%' AND STATE NOT LIKE 'Waiting for prior transaction%'";
     Ok(session.first::<u64>(query)?.is_some())
 }
 

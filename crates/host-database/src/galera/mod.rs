@@ -1,6 +1,7 @@
 //! The Galera member on this host: its status, bootstrap, recovery after a full outage, the writer table and the
 //! arbitrator's probe.
 
+pub mod appliers;
 mod arbitrator;
 mod backoff;
 pub mod binlog_failure;

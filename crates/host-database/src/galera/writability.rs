@@ -12,8 +12,9 @@ use crate::mariadb::{Session, allows_writes, blocker};
 /// A member is stalled after this long without a heartbeat, which the writer sends every second. A merely slow member
 /// also pauses the others, but still applies heartbeats.
 const STALLED_MS: u64 = 5_000;
+/// Prefers an applier that is not committing, because the others wait for it in the commit order.
 const APPLIER_STATE_QUERY: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
-    WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
+    WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%' ORDER BY STATE LIKE '%commit%', TIME_MS DESC";
 
 /// Probes whether this member could be the writer. An unresponsive server passes, because the member's probe reports
 /// it.

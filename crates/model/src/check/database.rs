@@ -196,6 +196,7 @@ fn galera(raw: &raw::Galera, found: &mut Findings) -> Galera {
         buffer_pool_mib: number("bufferPoolMib", raw.buffer_pool_mib.as_ref(), DEFAULT_BUFFER_POOL_MIB, 32, 1 << 20),
         gcache_mib: number("gcacheMib", raw.gcache_mib.as_ref(), DEFAULT_GCACHE_MIB, 16, 1 << 20),
         max_connections: number("maxConnections", raw.max_connections.as_ref(), DEFAULT_MAX_CONNECTIONS, 10, 100_000),
+        applier_threads: raw.applier_threads.as_ref().and_then(|at| found.number("applierThreads", at, 1, 64)),
         arbitrator: None,
     }
 }

@@ -141,6 +141,14 @@ pub(crate) struct Galera {
     /// Example: `1000`
     #[schemars(range(min = 10, max = 100_000))]
     pub max_connections: Option<At<i64>>,
+    /// Threads that apply other members' writes in parallel, 1 to 64. A change needs no restart. An explicit value also
+    /// applies where MariaDB has known bugs with parallel appliers.
+    ///
+    /// Default: 8, or 1 where those bugs apply
+    /// Example: `16`
+    /// See: docs/database.md#parallel-appliers
+    #[schemars(range(min = 1, max = 64))]
+    pub applier_threads: Option<At<i64>>,
     /// A host without the role `database` that votes and stores no data, for an even number of database hosts. Place it
     /// in a separate failure domain.
     ///

@@ -61,6 +61,9 @@ pub struct Galera {
     pub gcache_mib: u32,
     /// `max_connections` of each server.
     pub max_connections: u32,
+    /// `wsrep_slave_threads` of each server. `None`: each member chooses a safe number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applier_threads: Option<u32>,
     /// The host that votes but stores no data.
     #[serde(default)]
     pub arbitrator: Option<HostName>,

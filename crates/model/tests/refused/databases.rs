@@ -37,11 +37,12 @@ fn invalid_database_modes_sizes_and_names_are_refused() {
         &["14:23 galera-too-few count=1"],
     );
     case(
-        &[("galera: {}", "galera: { bufferPoolMib: 1, gcacheMib: 99999999, maxConnections: -1 }")],
+        &[("galera: {}", "galera: { bufferPoolMib: 1, gcacheMib: 99999999, maxConnections: -1, applierThreads: 0 }")],
         &[
             "14:40 out-of-range key=bufferPoolMib max=1048576 min=32 value=1",
             "14:54 out-of-range key=gcacheMib max=1048576 min=16 value=99999999",
             "14:80 out-of-range key=maxConnections max=100000 min=10 value=-1",
+            "14:100 out-of-range key=applierThreads max=64 min=1 value=0",
         ],
     );
     case(

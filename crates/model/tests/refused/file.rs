@@ -18,7 +18,9 @@ fn syntax_and_structure_errors_are_reported_with_their_position() {
     );
     case(
         &[("galera: {}", "galera: { colour: red }")],
-        &["14:25 unknown-key expected=bufferPoolMib, gcacheMib, maxConnections, arbitrator key=colour nearest=none"],
+        &[
+            "14:25 unknown-key expected=bufferPoolMib, gcacheMib, maxConnections, applierThreads, arbitrator key=colour nearest=none",
+        ],
     );
     case(&[("  database: {", "  hosts: []\n  database: {")], &["14:3 duplicate-key key=hosts"]);
     case(&[("user: root", "user: root, user: admin")], &["5:22 duplicate-key key=user"]);

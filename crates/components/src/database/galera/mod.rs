@@ -22,7 +22,7 @@ use super::server::{
     units, writer_election,
 };
 use super::tables::TableEngineCheck;
-use super::{accounts, mode, settings, time_zone};
+use super::{accounts, commit_rate, mode, settings, time_zone};
 use crate::backup::placement;
 use crate::component::*;
 use crate::shared::addresses::candidates;
@@ -159,12 +159,15 @@ impl Component for Galera {
 }
 
 impl Preflight for Galera {
-    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![NON_INNODB_TABLES.query().into(), FactQuery::InheritedOptions]
+    fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        [vec![NON_INNODB_TABLES.query().into(), FactQuery::InheritedOptions], commit_rate::queries(cluster)].concat()
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        NON_INNODB_TABLES.finding(at).into_iter().chain(server::inherited_options_warning(at)).collect()
+        [NON_INNODB_TABLES.finding(at), server::inherited_options_warning(at), commit_rate::warning(at)]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     fn version_warning(&self, cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {

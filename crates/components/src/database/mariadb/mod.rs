@@ -5,7 +5,7 @@ use model::{Cluster, DatabaseMode, Host, HostName};
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger, query};
 
 use super::server::{self, DEFAULT_MAX_CONNECTIONS};
-use super::{settings, time_zone};
+use super::{commit_rate, settings, time_zone};
 use crate::backup::placement;
 use crate::component::*;
 use crate::shared::ids::{self, MARIADB as ID};
@@ -85,12 +85,12 @@ impl Component for Mariadb {
 }
 
 impl Preflight for Mariadb {
-    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![FactQuery::InheritedOptions]
+    fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        [vec![FactQuery::InheritedOptions], commit_rate::queries(cluster)].concat()
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        server::inherited_options_warning(at).into_iter().collect()
+        server::inherited_options_warning(at).into_iter().chain(commit_rate::warning(at)).collect()
     }
 
     /// Also applies to Galera and replication, which store their data the same way.

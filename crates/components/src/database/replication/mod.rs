@@ -148,12 +148,15 @@ impl Component for Replication {
 }
 
 impl Preflight for Replication {
-    fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![MEMORY_TABLES.query().into(), FactQuery::InheritedOptions]
+    fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+        [vec![MEMORY_TABLES.query().into(), FactQuery::InheritedOptions], super::commit_rate::queries(cluster)].concat()
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        MEMORY_TABLES.finding(at).into_iter().chain(server::inherited_options_warning(at)).collect()
+        [MEMORY_TABLES.finding(at), server::inherited_options_warning(at), super::commit_rate::warning(at)]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     fn version_warning(&self, _cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {

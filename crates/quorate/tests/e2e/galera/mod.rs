@@ -1,5 +1,6 @@
 //! Galera: faults, the arbitrator and recovery from a full outage.
 
+mod appliers;
 mod arbitrator;
 mod failed_log;
 mod matrix;

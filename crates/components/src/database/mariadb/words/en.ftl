@@ -14,6 +14,12 @@ note-preflight-options-inherited = the database server inherits options from fil
 note-preflight-options-inherited-log = the database server inherits options from files that Quorate does not manage ({ $options }). With log_error, its log is missing from `journalctl -u mariadb` and `quorate logs`. Remove them, or move them to `database.settings` so that all members are alike
 note-preflight-options-unread = { $file } does not include { $directory }, so the database server would start without its settings. Move that file aside: `apply` then installs the MariaDB default
 note-preflight-packages-displaced = installing MariaDB would remove these packages: { $packages }. Remove them yourself, or keep them and use an engine image (`quorate engines build`, `apply --engines`)
+note-preflight-flush-slow = a disk flush in { $directory } takes { $milliseconds } ms, so one client can commit at most about { $rate } transactions per second. Concurrent clients share flushes. Mount a faster disk there, or write more rows per transaction
+note-preflight-flush-replica-disk = a disk flush in { $directory } takes { $milliseconds } ms, so one client can commit at most about { $rate } transactions per second. Concurrent clients share flushes. Mount a faster disk there. `durability: replicaMemory` allows about { $faster }, but loses recent writes if the replica loses power and the primary is also lost
+note-preflight-flush-one-applier = a disk flush in { $directory } takes { $milliseconds } ms, so with one applier thread the whole cluster can commit at most about { $rate } transactions per second, with any number of clients. Mount a faster disk there, or { $cause ->
+        [key] raise or remove `applierThreads` under `database.galera`
+       *[default] see “Parallel appliers” in docs/database.md
+    }
 db-single = single server, without replication or failover
 db-external = external database at { $address }; Quorate checks only that it accepts writes
 db-column-state = STATE

@@ -14,6 +14,12 @@ note-preflight-options-inherited = 数据库服务器会从不受 Quorate 管理
 note-preflight-options-inherited-log = 数据库服务器会从不受 Quorate 管理的文件中继承选项（{ $options }）。由于设置了 log_error，`journalctl -u mariadb` 和 `quorate logs` 中不会有它的日志。请删除这些选项，或将其移到 `database.settings`，使所有成员保持一致
 note-preflight-options-unread = { $file } 没有包含 { $directory }，数据库服务器启动时读不到它的设置。请把该文件移走：`apply` 会安装 MariaDB 的默认文件
 note-preflight-packages-displaced = 安装 MariaDB 会卸载这些软件包：{ $packages }。请自行卸载，或保留它们并改用引擎镜像（`quorate engines build`、`apply --engines`）
+note-preflight-flush-slow = { $directory } 的一次刷盘需要 { $milliseconds } 毫秒，因此单个客户端每秒最多提交约 { $rate } 个事务。并发客户端可共用刷盘。请在该目录挂载更快的磁盘，或在每个事务中写入更多行
+note-preflight-flush-replica-disk = { $directory } 的一次刷盘需要 { $milliseconds } 毫秒，因此单个客户端每秒最多提交约 { $rate } 个事务。并发客户端可共用刷盘。请在该目录挂载更快的磁盘。`durability: replicaMemory` 可达到约 { $faster } 个，但如果从库断电且主库也丢失，会丢失最近的写入
+note-preflight-flush-one-applier = { $directory } 的一次刷盘需要 { $milliseconds } 毫秒，而应用线程只有一个，因此无论有多少客户端，整个集群每秒最多提交约 { $rate } 个事务。请在该目录挂载更快的磁盘，或{ $cause ->
+        [key] 调高或删除 `database.galera` 下的 `applierThreads`
+       *[default] 参见 docs/zh-CN/database.md 中的“并行应用线程”
+    }
 db-single = 单机数据库，没有复制和故障切换
 db-external = 外部数据库 { $address }；Quorate 只检查它是否接受写入
 db-column-state = 状态
