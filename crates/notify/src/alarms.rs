@@ -61,8 +61,8 @@ pub struct Evaluator<'c> {
     rules: RuleSet,
     /// The inhibitions between the alerts of one host. `Round` knows more about the others than they express.
     inhibitions: Vec<Inhibition>,
-    /// The rules by which `status` decides whether each service works.
-    services: Vec<components::Scope>,
+    /// The rules by which `status` decides whether each capability and service works.
+    scopes: Vec<components::Scope>,
     /// The outage conditions that have been false at least once. While a change is applied, any other condition belongs
     /// to a component or port that is being deployed and has no clients yet.
     pub established: BTreeSet<String>,
@@ -75,8 +75,8 @@ impl<'c> Evaluator<'c> {
         // Use the conditions without maintenance silences, because `Round` handles maintenance for each host.
         let (rules, errors) = RuleSet::parse(cluster, Rule::condition);
         let inhibitions = inhibitions(cluster).into_iter().filter(|rule| rule.scope == Scope::SameHost).collect();
-        let services = components::scopes(cluster).into_iter().filter(|it| it.subject.service.is_some()).collect();
-        let evaluator = Self { cluster, rules, inhibitions, services, established, silenced: BTreeSet::new() };
+        let scopes = components::scopes(cluster);
+        let evaluator = Self { cluster, rules, inhibitions, scopes, established, silenced: BTreeSet::new() };
         errors.into_iter().next().map_or(Ok(evaluator), Err)
     }
 
@@ -112,7 +112,8 @@ impl<'c> Evaluator<'c> {
             inhibitions: &self.inhibitions,
             firing: readings.iter().map(|(alert, firing)| (alert.name(), hosts(firing))).collect(),
             faulty_hosts: host_faults.flat_map(|(_, firing)| hosts(firing)).collect(),
-            services: &self.services,
+            scopes: &self.scopes,
+            probed: members.iter().map(|(alert, _)| alert.component.as_str()).collect(),
             down: BTreeSet::new(),
             lacking_data: BTreeSet::new(),
             alarms: Alarms::new(),
@@ -156,7 +157,9 @@ struct Round<'a> {
     down: BTreeSet<String>,
     /// The components that need a data store that is down.
     lacking_data: BTreeSet<String>,
-    services: &'a [components::Scope],
+    scopes: &'a [components::Scope],
+    /// The components whose members the metrics describe.
+    probed: BTreeSet<&'a str>,
     alarms: Alarms,
 }
 
@@ -265,19 +268,35 @@ impl Round<'_> {
         lines.extend(match alert.level {
             _ if alert.outage => Some(Line::of_component(Section::Outage, "event-lost", &alert.component)),
             Level::Lost => Some(Line::new(Section::Redundancy, alert.note())),
-            Level::NoMargin => Some(Line::of_component(Section::Redundancy, "event-no-margin", &alert.component)),
+            Level::NoMargin => {
+                let code = if self.has_margin(&alert.component) { "event-reduced" } else { "event-no-margin" };
+                Some(Line::of_component(Section::Redundancy, code, &alert.component))
+            }
             Level::Reduced => {
                 hold_s.map(|_| Line::of_component(Section::Redundancy, "event-reduced", &alert.component))
             }
         });
-        let stopped = self.services.iter().filter(|scope| alert.outage && self.is_stopped_by(scope, &alert.component));
+        let stopped = self.scopes.iter().filter(|scope| alert.outage && self.is_stopped_by(scope, &alert.component));
         lines.extend(stopped.map(|scope| Line::of_component(Section::Outage, "event-lost", &scope.subject.id())));
         Alarm { severity, hold_s, lines }
     }
 
     /// Whether the failed members of a component take a service down, even if its own health check still passes.
     fn is_stopped_by(&self, service: &components::Scope, component: &str) -> bool {
-        !service.rule.holds(Losses::AtOnce, &|other, host| other != component || self.is_healthy(other, host))
+        service.subject.service.is_some()
+            && !service.rule.holds(Losses::AtOnce, &|other, host| other != component || self.is_healthy(other, host))
+    }
+
+    /// Whether everything that uses a component would survive one more failure. Its alert can fire nevertheless, because
+    /// that also counts simultaneous failures, which a primary and its replica do not survive.
+    fn has_margin(&self, component: &str) -> bool {
+        let hosts: Vec<_> = self.cluster.hosts.iter().map(|host| host.name.clone()).collect();
+        let up = |other: &str, host: &HostName| !self.probed.contains(other) || self.is_healthy(other, host);
+        let rules = self.scopes.iter().map(|scope| &scope.rule);
+        let mut rules = rules.filter(|rule| rule.leaves().iter().any(|(other, _)| *other == component)).peekable();
+        rules.peek().is_some()
+            && rules
+                .all(|rule| survival::margin(&rule.as_settled(&up), &hosts, Losses::AtOnce, &up, 1).survives.is_none())
     }
 
     fn check_ports(&mut self) {

@@ -262,6 +262,16 @@ fn fencing_that_fails_without_a_quorum_is_not_a_cause() {
 }
 
 #[test]
+fn a_replica_with_a_full_disk_is_one_cause_and_leaves_a_margin() {
+    let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
+    let role = |primary| format!("quorate_replication_primary {primary}\nquorate_replication_synchronous {primary}\n");
+    let full = "quorate_replication_lag_milliseconds 20000\n\
+        quorate_disk_free_bytes{component=\"replication\"} 0\nquorate_disk_size_bytes{component=\"replication\"} 1e10";
+    let found = lines(&evaluate(&cluster, &[&role(1), &(role(0) + &probe("replication", false) + full), &role(0)]));
+    assert_eq!(found[..2], ["event-disk-full hosts=node2", "event-reduced componentList=replication"]);
+}
+
+#[test]
 fn galera_with_one_serving_member_is_degraded_not_an_outage() {
     let joining = probe("galera", false) + &probe("etcd", false);
     let severity = |first| max_severity(&evaluate(&cluster(""), &[first, &joining, &joining]));

@@ -10,9 +10,9 @@ use crate::alerts::{Alert, HOST_UNREACHABLE_ALERT, Level, ReadingAlert, alerts, 
 
 /// The reading alerts that a more specific one on the same host makes redundant, by the name of the specific one.
 const SUPERSEDED: [(&str, &[&str]); 3] = [
-    ("disk-full", &["disk-filling", "warning"]),
+    ("disk-full", &["disk-filling", "warning", "lag", "not-following"]),
     ("connections-used-up", &["connections-nearly"]),
-    ("network-impaired", &["warning"]),
+    ("network-impaired", &["warning", "lag", "not-following"]),
 ];
 
 /// While any of `sources` fires, `targets` are its symptoms.

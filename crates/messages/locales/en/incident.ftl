@@ -27,6 +27,7 @@ note-impact-platform = Outage: the platform
 note-impact-fragile = No outage, but one more failure can take down: { $capabilities }
 note-impact-degraded = No outage. Degraded: { $capabilities }
 note-impact-stopped = { $impact }. Not running anywhere: { $componentList }
+note-impact-reduced = No outage, and the failure tolerance is as planned. Redundancy is reduced for: { $componentList }
 note-impact-none = No outage, and the failure tolerance is as planned
 note-advice-check-connection = Check this machine's network and SSH access to the hosts first, and then their power
 

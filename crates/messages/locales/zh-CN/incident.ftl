@@ -21,6 +21,7 @@ note-impact-platform = 已中断：平台
 note-impact-fragile = 没有中断，但再发生一次故障就可能中断：{ $capabilities }
 note-impact-degraded = 没有中断。已降级：{ $capabilities }
 note-impact-stopped = { $impact }。已完全停止：{ $componentList }
+note-impact-reduced = 没有中断，可容忍故障数符合规划。以下组件的冗余已降低：{ $componentList }
 note-impact-none = 没有中断，可容忍故障数符合规划
 note-advice-check-connection = 请先检查本机的网络以及到各主机的 SSH 连接，再检查各主机的电源
 

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use messages::Texts;
 use model::{Cluster, HostName};
-use planner::health::{CapabilityHealth, Health, State};
+use planner::health::{CapabilityHealth, ComponentHealth, Health, State};
 use survival::alerts::{HOST_UNREACHABLE_ALERT, Level, member_alert_name};
 use wire::Note;
 
@@ -165,6 +165,10 @@ fn impact(health: &Health) -> Note {
         let ids: Vec<_> = subjects(health).filter(|(_, row)| is_affected(row)).map(|(it, _)| it.id()).collect();
         (!ids.is_empty()).then(|| Note::new(code).with(components::AFFECTED, ids.join(", ")))
     };
+    let components = |code: &str, is_affected: fn(&ComponentHealth) -> bool| {
+        let ids: Vec<_> = health.components.iter().filter(|it| is_affected(it)).map(|it| &*it.component).collect();
+        (!ids.is_empty()).then(|| Note::new(code).with("componentList", ids.join(", ")))
+    };
     if is_unknown(health) {
         return Note::new("impact-unknown");
     }
@@ -175,12 +179,9 @@ fn impact(health: &Health) -> Note {
     }
     let impact = affected("impact-fragile", |row| row.margin == Some(0) && row.full_margin > row.margin)
         .or_else(|| affected("impact-degraded", |row| row.state == State::Degraded))
+        .or_else(|| components("impact-reduced", |it| !it.failed.is_empty() && it.failed.len() < it.total))
         .unwrap_or_else(|| Note::new("impact-none"));
     // No capability shows the loss of a component that clients do not need, such as the backups.
-    let stopped = health.components.iter().filter(|it| it.total > 0 && it.failed.len() == it.total);
-    let stopped: Vec<_> = stopped.map(|it| it.component.as_str()).collect();
-    if stopped.is_empty() {
-        return impact;
-    }
-    Note::new("impact-stopped").with_note("impact", &impact).with("componentList", stopped.join(", "))
+    let stopped = components("impact-stopped", |it| it.total > 0 && it.failed.len() == it.total);
+    stopped.map_or_else(|| impact.clone(), |stopped| stopped.with_note("impact", &impact))
 }

@@ -129,6 +129,7 @@ fn commands_that_discard_data_are_not_among_the_actions() {
     for (faults, impact, action, last_resort) in [
         ("node1 dead", "impact-fragile", "advice-bring-back", &["advice-replace"][..]),
         (WITHOUT_QUORUM, "impact-outage", "advice-bring-back-outage", &["advice-last-resort"]),
+        ("node3 replication disk-full", "impact-reduced", "disk-full", &[]),
         ("node2 dead", "impact-stopped", "advice-bring-back", &["advice-replace"]),
         ("node1 dead, node2 dead, node3 dead", "impact-unknown", "advice-check-connection", &[]),
     ] {
