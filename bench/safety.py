@@ -2,7 +2,7 @@
 """Write throughput of each database mode, on a fast and on a slow disk.
 
 Runs sysbench's oltp_write_only through the database's virtual IP against `replication` with both values of `durability`,
-and against Galera behind HAProxy.
+and against Galera behind HAProxy, with backups enabled.
 
 The baseline is asynchronous replication, which Quorate does not deploy: the same servers, with a primary that does not wait
 for acknowledgements and replicas that do not flush their relay logs. The agents would undo that, so they are stopped and
@@ -28,9 +28,10 @@ from measure.lab import Lab
 from measure.process import PROGRAM, Failed, environment, measured
 from measure.report import keep
 
-ASYNC, GALERA = "asynchronous", "galera"
+ASYNC, GALERA, GALERA_SERIAL = "asynchronous", "galera", "galera, 1 applier"
 DISK, MEMORY = "replicaDisk", "replicaMemory"
 TABLES, ROWS = 4, 10_000
+FORWARDER_PORT = 63132
 
 
 @dataclass
@@ -152,11 +153,17 @@ def replication(program: str, chosen, folder: Path, lab: Lab, note):
         summary = f"{mode}: {confirmed} commits were confirmed by a replica, {unconfirmed} were not"
         if confirmed if mode == ASYNC else (unconfirmed or not confirmed):
             raise Failed(summary)
+        for host in lab.hosts.keys() - {primary}:
+            if (f"\t{FORWARDER_PORT}\t" in database.sql(host, "SHOW SLAVE STATUS")) != (mode == DISK):
+                raise Failed(f"{mode}: {host} has the wrong route to the primary")
         print(f"{summary}; the slowest replica ended {backlog} transactions behind", flush=True)
 
-    for durability in (DISK, MEMORY):
-        database.apply({"replication": {"durability": durability}})
-        measure(durability, database.primary())
+    measure(DISK, database.primary())
+    database.apply({"replication": {"durability": MEMORY}})
+    # The replicas leave the forwarder when they follow the next primary.
+    database.call("db", "switchover")
+    database.settle()
+    measure(MEMORY, database.primary())
     database.settle()
     primary = database.primary()
     database.end_agents()
@@ -169,13 +176,22 @@ def replication(program: str, chosen, folder: Path, lab: Lab, note):
 
 
 def galera(program: str, chosen, folder: Path, lab: Lab, note):
-    database = Deployed(program, folder, lab, {"galera": {}})
+    # Backups enable the binary log, which every member then flushes too.
+    backup = {"to": {"directory": {"path": "/srv"}}}
+    database = Deployed(program, folder, lab, {"galera": {}, "backup": backup})
     client = Client(folder, lab.address(DATABASE_VIP), database.password, chosen.seconds)
     client.call("prepare")
-    client.round(max(chosen.threads))
-    for _ in range(chosen.rounds):
-        for threads in chosen.threads:
-            note(GALERA, threads, client.round(threads))
+    for mode, settings, appliers in ((GALERA, {}, "8"), (GALERA_SERIAL, {"applierThreads": 1}, "1")):
+        database.apply({"galera": settings, "backup": backup})
+        deadline = time.monotonic() + 60
+        while any(database.sql(host, "SELECT @@wsrep_slave_threads") != appliers for host in lab.hosts):
+            if time.monotonic() > deadline:
+                raise Failed(f"the members did not change to {appliers} appliers")
+            time.sleep(0.5)
+        client.round(max(chosen.threads))
+        for _ in range(chosen.rounds):
+            for threads in chosen.threads:
+                note(mode, threads, client.round(threads))
 
 
 def flush_ms(folder: Path) -> float:
@@ -205,7 +221,7 @@ def main() -> int:
 
     def note(delay: float, mode: str, threads: int, found: Round):
         seen.setdefault((delay, mode, threads), []).append(found)
-        print(f"+{delay:g} ms {mode:<14} {threads:>3} clients  {found.per_second:>7.1f}/s  p95 {found.p95_ms:.1f} ms  "
+        print(f"+{delay:g} ms {mode:<17} {threads:>3} clients  {found.per_second:>7.1f}/s  p95 {found.p95_ms:.1f} ms  "
               f"busy {found.busy:.0%}, waiting {found.waiting:.0%}", flush=True)
 
     load = os.getloadavg()
@@ -220,12 +236,13 @@ def main() -> int:
                     slow_disk.verify(lab)
     print("\n| added to each flush | mode | clients | transactions/s | relative to asynchronous | p95 | processors busy |")
     print("|--:|---|--:|--:|--:|--:|--:|")
-    for delay, mode, threads in product(chosen.flush_delays, (ASYNC, MEMORY, DISK, GALERA), chosen.threads):
+    for delay, mode, threads in product(chosen.flush_delays, (ASYNC, MEMORY, DISK, GALERA, GALERA_SERIAL), chosen.threads):
         rounds = seen[delay, mode, threads]
         rate = median(r.per_second for r in rounds)
         ratio = rate / median(r.per_second for r in seen[delay, ASYNC, threads])
         late, busy = median(r.p95_ms for r in rounds), median(r.busy for r in rounds)
-        print(f"| {delay:g} ms | {mode} | {threads} | {rate:.0f} | {ratio:.2f} | {late:.1f} ms | {busy:.0%} |")
+        spread = f"{min(r.per_second for r in rounds):.0f} to {max(r.per_second for r in rounds):.0f}"
+        print(f"| {delay:g} ms | {mode} | {threads} | {rate:.0f} ({spread}) | {ratio:.2f} | {late:.1f} ms | {busy:.0%} |")
     print(f"\nmedians of {chosen.rounds} rounds of {chosen.seconds} s; a flush of this machine's disk took {flush:.2f} ms; "
           f"load before: {load[0]:.1f}; {os.cpu_count()} processors carry client, hosts and all three servers")
     kept = [

@@ -14,6 +14,7 @@ mod client;
 mod config;
 mod database;
 pub mod election;
+pub mod forwarder;
 mod grants;
 mod history;
 mod lazy_session;

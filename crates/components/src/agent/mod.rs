@@ -1,6 +1,7 @@
 //! The agent: a small daemon on every host that answers the health checks of HAProxy and keepalived, such as whether
 //! the local database is the writer or the local gateway is serving.
 
+pub(crate) mod forwarder;
 mod network;
 pub(crate) mod recovery;
 
@@ -63,7 +64,9 @@ impl Component for Agent {
         let runs_recovery = recovery::runs_on(at.cluster, at.host);
         let has_external_servers = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
             || services::has_unmanaged(at.cluster, at.host);
+        let runs_forwarder = forwarder::runs_on(at.cluster, at.host);
         let mut binary_triggers = restart();
+        binary_triggers.extend(runs_forwarder.then(forwarder::restart_trigger));
         binary_triggers.extend(runs_recovery.then(recovery::restart_trigger));
         binary_triggers.extend(notify::restart_trigger(at.cluster, at.host));
         let watchdog = watchdog::config(at.cluster, at.host);
@@ -95,6 +98,10 @@ impl Component for Agent {
         // The agent's account owns these files, so it must be created first.
         resources.extend(external::probe_files(at.cluster, at.host));
         resources.extend(maxscale::password_file(at.cluster, at.host));
+        // The agent uses the forwarder only if that already listens.
+        if runs_forwarder {
+            resources.extend(forwarder::desired());
+        }
         resources.push(Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true });
         if runs_recovery {
             resources.extend(recovery::desired(at));
@@ -104,8 +111,9 @@ impl Component for Agent {
         resources
     }
 
-    fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(AGENT_PORT, Caller::Peers)]
+    fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
+        let forwarder = forwarder::runs_on(cluster, host).then(|| Port::Tcp(forwarder::ADDRESS.port(), Caller::Host));
+        std::iter::once(Port::Tcp(AGENT_PORT, Caller::Peers)).chain(forwarder).collect()
     }
 }
 

@@ -12,7 +12,7 @@ use wire::Note;
 use super::{Session, SessionError, literal};
 
 const INDEX: &str = "mariadb-bin.index";
-const RELAY_INDEX: &str = "mariadb-relay.index";
+pub(crate) const RELAY_INDEX: &str = "mariadb-relay.index";
 
 fn indexed_binlogs(data: &Path) -> Vec<String> {
     indexed_files(data, INDEX)

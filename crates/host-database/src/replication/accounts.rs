@@ -3,14 +3,14 @@
 //! The account has no password: a replica authenticates with its host's certificate, from its host's address.
 
 use std::collections::BTreeMap;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::time::Duration;
 
 use components::agent_config::ReservedAccess;
 use wire::database::replication::AGENT_ACCOUNT;
 
-use super::{ReplicationHost, binary_log};
-use crate::mariadb::{Session, SessionError, foreign_schemas, literal};
+use super::{ReplicationHost, binary_log, route};
+use crate::mariadb::{DATA_DIR, Session, SessionError, foreign_schemas, literal};
 
 /// The replication account's user name. There is one account for each host's address.
 pub(super) const REPLICA_USER: &str = "quorate_replica";
@@ -83,7 +83,7 @@ fn account_statements(address: IpAddr) -> [String; 2] {
 /// The login that a replica uses at its source, from a row of `SHOW SLAVE STATUS`.
 pub fn source_login(source: &BTreeMap<String, String>) -> Option<ReservedAccess> {
     Some(ReservedAccess {
-        address: SocketAddr::new(source.get("master_host")?.parse().ok()?, source.get("master_port")?.parse().ok()?),
+        address: route::source(source, DATA_DIR.as_ref())?,
         account: source.get("master_user")?.clone(),
         ca: source.get("master_ssl_ca_file")?.into(),
         certificate: source.get("master_ssl_cert")?.into(),

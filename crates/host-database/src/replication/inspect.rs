@@ -1,6 +1,7 @@
 //! Inspects the local server over a persistent session.
 
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -12,7 +13,7 @@ use wire::database::replication::{FILTERED, WAS_FILTERED};
 
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
-use super::{ReplicationHost, accounts, binary_log, data_identity, divergence, filter, instance};
+use super::{RelayFlusher, ReplicationHost, accounts, binary_log, data_identity, divergence, filter, instance, route};
 use crate::mariadb::{Session, SessionError, allows_writes, blocker, log_files};
 
 /// The timeout of each query.
@@ -48,11 +49,13 @@ pub struct Inspector {
     /// The server process whose relay log ran out of space.
     relay_failed: Option<PathBuf>,
     index_missing_since: Option<Duration>,
+    flusher: RelayFlusher,
 }
 
 impl Inspector {
     pub fn new(site: ReplicationHost, settings: Settings) -> Self {
-        Self { site, settings, session: None, filtered: None, relay_failed: None, index_missing_since: None }
+        let flusher = RelayFlusher::new(&site.data_dir);
+        Self { site, settings, session: None, filtered: None, relay_failed: None, index_missing_since: None, flusher }
     }
 
     /// Queries the server's state. With `reconnect`, the server must also accept a new connection.
@@ -88,6 +91,7 @@ impl Inspector {
         let session = Session::reuse_or_open(&mut kept, QUERY_TIMEOUT)?;
         let instance = instance::current_id(&self.site.unit).ok_or_else(restarted)?;
         let raw = read(session)?;
+        self.flush_received(&raw)?;
         if let Err(error) = raw.record_possible_divergence(&self.site.data_dir) {
             tracing::warn!(%error, "cannot record that the replica may have diverged");
         }
@@ -107,6 +111,21 @@ impl Inspector {
         instance::current_id(&self.site.unit).filter(|now| *now == status.instance).ok_or_else(restarted)?;
         self.session = kept;
         Ok((raw, status))
+    }
+
+    /// The primary also relies on the received position that a synchronous replica reports, for commits that were logged
+    /// before it began to acknowledge. The forwarder does not see that report.
+    fn flush_received(&mut self, raw: &RawStatus) -> Result<(), SessionError> {
+        if !(self.settings.sync_relay_log && raw.acknowledges() && raw.is_forwarded()) {
+            return Ok(());
+        }
+        match self.flusher.flush() {
+            // A deleted relay log is reported as a stopped applier.
+            Err(error) if error.kind() != ErrorKind::NotFound => {
+                Err(SessionError::Unresponsive(format!("cannot flush the relay log: {error}")))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn track_applier(&self, raw: &RawStatus, status: &ServerStatus) {
@@ -201,10 +220,18 @@ pub(super) fn role(session: &mut Session) -> Result<Role, SessionError> {
 }
 
 impl RawStatus {
+    fn acknowledges(&self) -> bool {
+        self.variables.get("semi_replica").is_some_and(|on| on == "1")
+    }
+
+    fn is_forwarded(&self) -> bool {
+        self.source.as_ref().is_some_and(route::is_forwarded)
+    }
+
     fn role(&self) -> Role {
-        let acknowledges = self.variables.get("semi_replica").is_some_and(|on| on == "1");
+        let acknowledges_directly = self.acknowledges() && !self.is_forwarded();
         match &self.source {
-            Some(_) => Role::Replica { applies: self.applier_thread_id.is_some(), acknowledges },
+            Some(_) => Role::Replica { applies: self.applier_thread_id.is_some(), acknowledges_directly },
             None if self.variables.get("read_only").is_some_and(|it| allows_writes(it)) => Role::Primary,
             None => Role::Unassigned,
         }
@@ -263,6 +290,10 @@ impl RawStatus {
             BinaryLog::Failed => return Some(Note::new("replication-replica-log-failed")),
             BinaryLog::Filtered => return Some(Note::new("replication-log-filtered")),
         }
+        let is_connecting = status.get("slave_io_running").is_some_and(|state| state == "Connecting");
+        if is_connecting && self.is_forwarded() && !route::is_forwarder_listening() {
+            return Some(Note::new("replication-forwarder-stopped").with("unit", components::RELAY_FORWARDER_UNIT));
+        }
         let error = self.apply_error()?;
         // A statement may hold a password.
         let error = error.split(" Query: ").next().unwrap_or(error);
@@ -316,7 +347,8 @@ fn source(site: &ReplicationHost, status: &BTreeMap<String, String>, applied: &P
     if address.is_empty() {
         return None;
     }
-    let host = address.parse::<IpAddr>().ok().and_then(|a| site.host_at(a));
+    let source = route::source(status, &site.data_dir).map(|it| it.ip());
+    let host = source.or(address.parse::<IpAddr>().ok()).and_then(|a| site.host_at(a));
     let filters = filter::find(status).is_some();
     let may_have_skipped =
         divergence::suspect_range(&site.data_dir).is_some_and(|range| applied.sequence() >= *range.start());

@@ -13,7 +13,7 @@ use host_system::history::record_repair;
 use host_system::{Error, clock, store};
 use wire::Note;
 
-use super::{COMPONENT, binary_log, copy, filter};
+use super::{COMPONENT, RelayFlusher, binary_log, copy, filter, route};
 use crate::mariadb::{Session, SessionError, literal};
 
 /// Marks a relay log that can hold acknowledged writes. It is in the data directory, so that it survives a power loss
@@ -32,7 +32,7 @@ const EVENTS_PER_QUERY: usize = 4096;
 const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Flushes every event. MariaDB cannot flush only the events that it acknowledges.
+/// Flushes every event, for a replica without the forwarder. MariaDB cannot flush only before an acknowledgement.
 const ENABLE_SYNC: &str = "SET GLOBAL sync_relay_log = 1";
 /// MariaDB's default. An asynchronous replica that flushed every event could not catch up with a busy primary.
 pub(super) const DISABLE_SYNC: &str = "SET GLOBAL sync_relay_log = 10000";
@@ -61,15 +61,16 @@ pub(super) fn is_marked(data: &Path) -> bool {
     data.join(MARKER).exists()
 }
 
-/// Prepares the relay log for acknowledged writes. If `synced`, all earlier and later events are on disk.
+/// Prepares the relay log for acknowledged writes. If `synced`, earlier events are on disk, and later ones will be before
+/// they are acknowledged.
 pub(super) fn protect(session: &mut Session, data: &Path, synced: bool) -> Result<(), Error> {
     if !is_marked(data) {
         store::replace(&data.join(MARKER), b"", 0o644)?;
     }
-    session.execute(if synced { ENABLE_SYNC } else { DISABLE_SYNC })?;
+    let flushes_each_event = synced && !route::is_forwarded(&replica_status(session)?);
+    session.execute(if flushes_each_event { ENABLE_SYNC } else { DISABLE_SYNC })?;
     if synced {
-        let index = index_path(session)?;
-        flush(&index).map_err(Error::file("flushing the relay logs of", &index))?;
+        RelayFlusher::new(data).flush().map_err(Error::file("flushing the relay logs in", data))?;
     }
     Ok(())
 }
@@ -217,22 +218,6 @@ fn index_path(session: &mut Session) -> Result<PathBuf, Error> {
 fn log_names(index: &Path) -> io::Result<Vec<String>> {
     let name = |line: &str| Some(Path::new(line).file_name()?.to_str()?.to_owned());
     Ok(fs::read_to_string(index)?.lines().filter_map(name).collect())
-}
-
-/// Flushes the relay logs, their index and their directory.
-fn flush(index: &Path) -> io::Result<()> {
-    let (Some(directory), Some(stem)) = (index.parent(), index.file_stem()) else { return Ok(()) };
-    for entry in fs::read_dir(directory)? {
-        let path = entry?.path();
-        if path.file_stem() == Some(stem) {
-            match fs::File::open(&path).and_then(|file| file.sync_data()) {
-                // The server deletes the logs that it has applied.
-                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                flushed => flushed?,
-            }
-        }
-    }
-    fs::File::open(directory)?.sync_all()
 }
 
 #[cfg(test)]

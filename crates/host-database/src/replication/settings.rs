@@ -24,7 +24,11 @@ const SYNCED_RELAY_LOG: GuardedVariable<'_> = GuardedVariable { name: "sync_rela
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Role {
     Primary,
-    Replica { applies: bool, acknowledges: bool },
+    /// `acknowledges_directly` means synchronous, and without the forwarder that would flush its relay log.
+    Replica {
+        applies: bool,
+        acknowledges_directly: bool,
+    },
     Unassigned,
 }
 
@@ -60,7 +64,7 @@ impl Settings {
             Role::Replica { applies, .. } => applies.then(|| self.replica_id().to_string()),
             Role::Unassigned => None,
         };
-        let syncs_relay_log = self.sync_relay_log && matches!(role, Role::Replica { acknowledges: true, .. });
+        let syncs_relay_log = self.sync_relay_log && matches!(role, Role::Replica { acknowledges_directly: true, .. });
         let mut required = [REQUIRED, COMMON].concat();
         required.extend(syncs_relay_log.then_some(SYNCED_RELAY_LOG));
         required.extend(server_id.as_deref().map(|value| GuardedVariable { name: "server_id", value }));

@@ -2,7 +2,7 @@
 //! makes only the missing changes.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use host_system::{Error, clock, processes};
 
 use super::{
     COMPONENT, Donor, Gate, ReplicationHost, Settings, accounts, audit, binary_log, copy, data_identity, divergence,
-    events, filter, inspect, instance, relay, server, upgrade,
+    events, filter, inspect, instance, relay, route, server, upgrade,
 };
 use crate::mariadb::{Session, SessionError, blocker, guarded_variables, literal, log_files, quote};
 
@@ -158,7 +158,11 @@ impl TaskRunner {
         // Changing the source discards the relay log anyway. The position files are rarely flushed, so after a power
         // loss they may refer to missing logs. `CHANGE MASTER` would then fail permanently with error 1201.
         execute(&mut session, "RESET SLAVE")?;
-        execute(&mut session, &self.change_master(address))?;
+        // An inspection that saw the old source's threads must not attribute them to the newly recorded source.
+        instance::renew()?;
+        let source = SocketAddr::new(address, self.site.replication_port);
+        let first_hop = route::prepare(&self.site.data_dir, source, self.settings.sync_relay_log)?;
+        execute(&mut session, &self.change_master(first_hop))?;
         if let Some(delay) = delay {
             guarded_variables::record(COMPONENT, "MASTER_DELAY", &delay, "0");
         }
@@ -195,15 +199,15 @@ impl TaskRunner {
         execute(session, &format!("SET GLOBAL gtid_slave_pos = {all}"))
     }
 
-    fn change_master(&self, source: IpAddr) -> String {
+    fn change_master(&self, source: SocketAddr) -> String {
         let file = |name: &str| literal(&self.certificates.join(name).to_string_lossy());
         format!(
             "CHANGE MASTER TO MASTER_HOST = {}, MASTER_PORT = {}, MASTER_USER = {}, MASTER_PASSWORD = '', \
              MASTER_DELAY = 0, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 0.5, MASTER_SSL = 1, MASTER_SSL_CA = {}, \
              MASTER_SSL_CERT = {}, MASTER_SSL_KEY = {}, MASTER_SSL_VERIFY_SERVER_CERT = 1, \
              MASTER_USE_GTID = slave_pos",
-            literal(&source.to_string()),
-            self.site.replication_port,
+            literal(&source.ip().to_string()),
+            source.port(),
             literal(accounts::REPLICA_USER),
             file("ca.crt"),
             file("server.crt"),
@@ -292,9 +296,9 @@ impl TaskRunner {
 
     fn block_failed_source(&self, session: &mut Session) {
         // Best effort: without the block, stopping replication only takes longer.
-        let source = replica_status(session).ok().flatten().and_then(|s| s.get("master_host")?.parse::<IpAddr>().ok());
+        let source = replica_status(session).ok().flatten().and_then(|s| route::source(&s, &self.site.data_dir));
         if let Some(source) = source
-            && let Err(error) = self.gate.block_source(source)
+            && let Err(error) = self.gate.block_source(source.ip())
         {
             tracing::warn!(%error, "cannot block connections to the replication source");
         }
@@ -486,7 +490,7 @@ mod tests {
             copy_port: 9347,
             trust: TlsFiles { ca: "ca".into(), certificate: "c".into(), key: "k".into() },
         };
-        let statement = tasks.change_master("10.0.0.2".parse().unwrap());
+        let statement = tasks.change_master("10.0.0.2:3307".parse().unwrap());
         for part in [
             "MASTER_HOST = '10.0.0.2', MASTER_PORT = 3307",
             "MASTER_SSL_VERIFY_SERVER_CERT = 1",

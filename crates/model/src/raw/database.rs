@@ -98,7 +98,7 @@ pub(crate) struct Replication {
     /// Example: `block`
     #[schemars(with = "Option<OnReplicaLoss>")]
     pub on_replica_loss: Option<At<String>>,
-    /// Where the synchronous replica stores a write before it is acknowledged. `replicaMemory` is much faster, but loses
+    /// Where the synchronous replica stores a write before it is acknowledged. `replicaMemory` is faster, but loses
     /// recent writes if that replica loses power and the primary is also lost permanently.
     ///
     /// Default: `replicaDisk`

@@ -63,6 +63,9 @@ pub enum HostCommand {
         #[arg(long)]
         config: PathBuf,
     },
+    /// Flush the replica's relay log before its acknowledgements reach the primary
+    #[command(hide = true)]
+    RelayForwarder,
     /// Add a run of `quorate exec` to this host's history
     #[command(hide = true)]
     RecordExec { operator: String, program: String },
@@ -113,6 +116,11 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         HostCommand::GaleraRecover { config } => {
             init_logging();
             agent::recover::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
+            Ok(ExitCode::SUCCESS)
+        }
+        HostCommand::RelayForwarder => {
+            init_logging();
+            agent::forwarder::run().map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::Notify { config } => {

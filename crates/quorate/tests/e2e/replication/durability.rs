@@ -14,8 +14,26 @@ const MEMBERS: [&str; 2] = ["node1", "node2"];
 const APPLIED: usize = 1100;
 const UNAPPLIED: usize = 20;
 
+/// How the synchronous replica's relay log is flushed before an acknowledgement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Flushes {
+    ByForwarder,
+    EachEvent,
+    Never,
+}
+
 impl Demo {
-    fn select(&self, host: &str, expression: &str) -> String {
+    pub fn relay_log_flushes(&self) -> Flushes {
+        let replica = self.primary_and_sync().1;
+        let port = format!("Master_Port: {}", components::RELAY_FORWARDER_ADDRESS.port());
+        match self.select(&replica, "@@sync_relay_log").as_str() {
+            "1" => Flushes::EachEvent,
+            _ if self.sh(&replica, "mariadb -Ee 'SHOW SLAVE STATUS'").contains(&port) => Flushes::ByForwarder,
+            _ => Flushes::Never,
+        }
+    }
+
+    pub(super) fn select(&self, host: &str, expression: &str) -> String {
         self.try_sh(host, &format!("mariadb platform -NBe 'SELECT {expression}'")).1.trim().to_owned()
     }
 
@@ -56,12 +74,14 @@ fn durability_changes_online_and_a_crashed_replica_applies_its_relay_log() {
         EXAMPLE.replace("10.88.0.13, roles: [control, gateway, database]", "10.88.0.13, roles: [control, gateway]");
     let mut demo = Demo::with("e2e-durability", &two_members, HOSTS.len());
     demo.apply().expect(0);
-    assert_eq!(demo.select(&demo.primary_and_sync().1, "@@sync_relay_log"), "1");
+    assert_eq!(demo.relay_log_flushes(), Flushes::ByForwarder);
 
     let writer = Writer::start(&demo);
-    for (from, to, sync_relay_log) in
-        [("timing: safe ", "durability: replicaMemory ", "10000"), ("replicaMemory", "replicaDisk", "1")]
-    {
+    // A replica keeps its route until it follows a primary again.
+    for (from, to, at_once, after_switchover) in [
+        ("timing: safe ", "durability: replicaMemory ", Flushes::ByForwarder, Flushes::Never),
+        ("replicaMemory", "replicaDisk", Flushes::EachEvent, Flushes::ByForwarder),
+    ] {
         demo.edit(from, to);
         // The plan is checked, not the processes: an overloaded primary fences itself if its agent restarts too slowly.
         let plan = demo.run(&["plan", "--json"]).expect(0).json();
@@ -69,8 +89,11 @@ fn durability_changes_online_and_a_crashed_replica_applies_its_relay_log() {
         let keys: Vec<_> = changes.filter_map(|change| change["key"].as_str()).collect();
         assert!(keys.contains(&"unit:quorate-agent.service") && !keys.contains(&"unit:mariadb.service"), "{keys:?}");
         demo.apply().expect(0);
-        eventually(to, LIMIT, || demo.select(&demo.primary_and_sync().1, "@@sync_relay_log") == sync_relay_log);
-        let in_memory = sync_relay_log != "1";
+        eventually(to, LIMIT, || demo.relay_log_flushes() == at_once);
+        demo.run(&["db", "switchover"]).expect(0);
+        demo.wait_for_recovery("the former primary follows");
+        assert_eq!(demo.relay_log_flushes(), after_switchover);
+        let in_memory = after_switchover == Flushes::Never;
         let mut survive = Command::new(demo.command(&[]).get_program());
         let survey = CommandOutput::from(survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap());
         assert_eq!(survey.expect(0).stdout.says(msg!("note-replication-memory-risk")), in_memory);

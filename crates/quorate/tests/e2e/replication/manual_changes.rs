@@ -66,7 +66,8 @@ fn write_blocking_galera_members_are_reported() {
     start(writer, "yes 'INSERT INTO t VALUES ();' | head -n 100");
     await_status(&demo, 4, &[msg!("note-held-up", host = locker)]);
     // The wait state has a different name while `mariadb-upgrade` runs, as it does after a full state transfer.
-    let waits = "SELECT STATE FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%'";
+    let waits = "SELECT STATE FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%' \
+        ORDER BY STATE LIKE '%commit%', TIME_MS DESC LIMIT 1";
     eventually("status says what it waits for", LIMIT, || {
         demo.run(&["status"]).stdout.contains(&format!("({})", sql(&demo, locker, waits).trim()))
     });

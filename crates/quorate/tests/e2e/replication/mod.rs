@@ -3,6 +3,7 @@
 mod block;
 mod durability;
 mod failover;
+mod forwarder;
 mod guarantee;
 mod manual_changes;
 mod primary_return;

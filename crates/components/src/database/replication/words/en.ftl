@@ -17,6 +17,7 @@ note-replication-no-primary = the database has no primary (last primary: { $last
 note-replication-server-down = the database server is stopped or unresponsive ({ $why }); the agent will start it in its current role. Check `journalctl -u quorate-agent -u mariadb`
 note-replication-wrong-source = this replica is replicating from { $source } instead of the primary { $leader }; it will switch automatically
 note-replication-not-following = this server is not replicating from the primary { $leader }: redundancy is reduced until the agent repairs it. Check `journalctl -u quorate-agent`
+note-replication-forwarder-stopped = this replica cannot receive writes, because { $unit } is not running. Run `quorate apply` to start it
 note-replication-not-receiving = this replica is not receiving writes from the primary { $leader }: redundancy is reduced. Check `SHOW SLAVE STATUS` and connectivity to port 3307 on the primary
 note-replication-not-applying = this replica is not applying the writes it receives from { $leader }, so it cannot be promoted. Check `SHOW SLAVE STATUS`
 note-replication-not-synchronous = there is no synchronous replica yet: this host cannot be promoted

@@ -17,6 +17,7 @@ note-replication-no-primary = 没有主库（上一个是 { $last }）：能确�
 note-replication-server-down = 数据库服务器未运行或无响应（{ $why }）；agent 会按角色启动它，请查看 `journalctl -u quorate-agent -u mariadb`
 note-replication-wrong-source = 该从库的复制源是 { $source }，而非主库 { $leader }，将自动切换
 note-replication-not-following = 该服务器没有从主库 { $leader } 复制：已失去冗余；agent 会修复，请查看 `journalctl -u quorate-agent`
+note-replication-forwarder-stopped = 该从库无法接收数据，因为 { $unit } 未运行。请运行 `quorate apply` 启动它
 note-replication-not-receiving = 该从库没有从主库 { $leader } 接收数据：已失去冗余；请检查它能否连接主库的 3307 端口，以及 `SHOW SLAVE STATUS`
 note-replication-not-applying = 该从库从 { $leader } 接收数据，但没有应用：它不能接管；原因请查看 `SHOW SLAVE STATUS`
 note-replication-not-synchronous = 尚无同步从库：该主机不能成为主库

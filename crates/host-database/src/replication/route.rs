@@ -1,0 +1,66 @@
+//! Whether a replica reaches its source directly or through the relay forwarder, and which host that source is.
+//!
+//! A forwarded replica's `MASTER_HOST` is the forwarder, so the source is recorded in the data directory.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::net::SocketAddr;
+use std::path::Path;
+
+use components::RELAY_FORWARDER_ADDRESS as FORWARDER;
+use host_system::{Error, network, store};
+
+const SOURCE_FILE: &str = "quorate-relay-source";
+
+/// A row of `SHOW SLAVE STATUS`.
+type ReplicaStatus = BTreeMap<String, String>;
+
+/// The address to which the replica connects in order to reach `source`. Replication must be stopped. Without a
+/// forwarder, it connects directly and flushes every event, which is slower but as safe.
+pub(super) fn prepare(data: &Path, source: SocketAddr, needs_flush: bool) -> Result<SocketAddr, Error> {
+    if !needs_flush || !is_forwarder_listening() {
+        return Ok(source);
+    }
+    store::replace(&data.join(SOURCE_FILE), source.to_string().as_bytes(), 0o644).map(|()| FORWARDER)
+}
+
+/// The source to which the forwarder connects.
+pub fn forwarded_source(data: &Path) -> Option<SocketAddr> {
+    fs::read_to_string(data.join(SOURCE_FILE)).ok()?.parse().ok()
+}
+
+pub(super) fn is_forwarder_listening() -> bool {
+    network::is_listening(FORWARDER.port())
+}
+
+pub(super) fn is_forwarded(status: &ReplicaStatus) -> bool {
+    connects_to(status) == Some(FORWARDER)
+}
+
+/// The address of the replica's source, with or without the forwarder.
+pub(super) fn source(status: &ReplicaStatus, data: &Path) -> Option<SocketAddr> {
+    if is_forwarded(status) { forwarded_source(data) } else { connects_to(status) }
+}
+
+fn connects_to(status: &ReplicaStatus) -> Option<SocketAddr> {
+    Some(SocketAddr::new(status.get("master_host")?.parse().ok()?, status.get("master_port")?.parse().ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_recorded_source_counts_only_for_a_forwarded_replica() {
+        let data = tempfile::tempdir().unwrap();
+        let source_of = |address: SocketAddr| {
+            let fields = [("master_host", address.ip().to_string()), ("master_port", address.port().to_string())];
+            source(&fields.map(|(name, value)| (name.to_owned(), value)).into(), data.path())
+        };
+        assert_eq!(source_of(FORWARDER), None);
+        fs::write(data.path().join(SOURCE_FILE), "[fd00::2]:3307").unwrap();
+        assert_eq!(source_of(FORWARDER), "[fd00::2]:3307".parse().ok());
+        let direct = "10.0.0.3:3307".parse().unwrap();
+        assert_eq!(source_of(direct), Some(direct));
+    }
+}
