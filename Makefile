@@ -82,6 +82,7 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	run bench/failover.py; \
 	run bench/replication.py; \
 	run bench/replication.py --timing fast; \
+	run bench/patroni.py; \
 	run bench/safety.py; \
 	if (($${#failed[@]})); then printf 'failed: %s\n' "$${failed[@]}" >&2; exit 1; fi
 

@@ -46,6 +46,7 @@ class Writer(threading.Thread):
         super().__init__(daemon=True)
         self.address, self.password = address, password
         self.acknowledged: list[int] = []
+        self.times: list[float] = []
         self.longest = 0.0
         self.last = time.monotonic()
         self.stopped = threading.Event()
@@ -76,6 +77,7 @@ class Writer(threading.Thread):
             now = time.monotonic()
             self.longest = max(self.longest, now - self.last)
             self.last = now
+            self.times.append(now)
             self.acknowledged.append(value)
 
     def interruption(self) -> float:

@@ -63,6 +63,10 @@ class Lab:
     def heal(self, host: str) -> None:
         self._call("heal", host)
 
+    def drop_packets(self, host: str, percent: int, seconds: int) -> None:
+        """Starts dropping packets that other hosts send to this one. The lab ends the fault."""
+        self._call("inject", "--seconds", str(seconds), host, "loss", str(percent))
+
     def pause(self, host: str) -> None:
         """Freezes a host."""
         self._call("pause", host)
