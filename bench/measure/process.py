@@ -3,9 +3,9 @@
 import os
 import platform
 import resource
-import select
 import signal
 import subprocess
+import threading
 import time
 from dataclasses import dataclass
 from pathlib import Path
@@ -69,19 +69,15 @@ def measured(command: list[str], *, env: dict[str, str], cwd: Path, log: Path, l
 
 def wait(process: subprocess.Popen, deadline: float):
     """`wait4` with a deadline: `Popen.wait` has one, but throws the resource usage away."""
-    pidfd = os.pidfd_open(process.pid)
-    try:
-        if not readable(pidfd, deadline - time.monotonic()):
-            raise Failed(f"still running after its time limit: {' '.join(process.args)}")
-    finally:
-        os.close(pidfd)
+    # Not every Python build has `os.pidfd_open`. WNOWAIT leaves the process for `wait4`.
+    exited = threading.Thread(target=os.waitid, args=(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT), daemon=True)
+    exited.start()
+    exited.join(max(deadline - time.monotonic(), 0))
+    if exited.is_alive():
+        raise Failed(f"still running after its time limit: {' '.join(process.args)}")
     _, status, usage = os.wait4(process.pid, 0)
     process.returncode = os.waitstatus_to_exitcode(status)
     return process.returncode, usage
-
-
-def readable(fd: int, seconds: float) -> bool:
-    return bool(select.select([fd], [], [], max(seconds, 0))[0])
 
 
 def tail(log: Path, lines: int = 15) -> str:
