@@ -25,7 +25,8 @@ const PROBE_OK_METRIC: &str = "quorate_probe_ok";
 /// Reading alerts on daemons that `apply` restarts, adds and removes without affecting clients.
 const AUXILIARY_DAEMON_ALERTS: [&str; 2] = ["notify-down", "watchdog-down"];
 /// The names of reading alerts on a fault of a whole host, and their lines. They explain its failed data members.
-const HOST_FAULTS: [(&str, &str); 2] = [("disk-full", "event-disk-full"), ("network-impaired", "event-network")];
+const HOST_FAULTS: [(&str, &str); 2] = [("disk-full", "event-disk-full"), (NETWORK_IMPAIRED, "event-network")];
+const NETWORK_IMPAIRED: &str = "network-impaired";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
@@ -103,6 +104,7 @@ impl<'c> Evaluator<'c> {
         }
         let hosts = |firing: &Vector| firing.keys().filter_map(|it| it.get(INSTANCE).cloned()).collect::<BTreeSet<_>>();
         let host_faults = readings.iter().filter(|(alert, _)| host_fault_code(alert).is_some());
+        let impaired = readings.iter().filter(|(alert, _)| alert.rule.name == NETWORK_IMPAIRED);
         let mut round = Round {
             cluster: self.cluster,
             metrics,
@@ -113,7 +115,8 @@ impl<'c> Evaluator<'c> {
             firing: readings.iter().map(|(alert, firing)| (alert.name(), hosts(firing))).collect(),
             faulty_hosts: host_faults.flat_map(|(_, firing)| hosts(firing)).collect(),
             scopes: &self.scopes,
-            probed: members.iter().map(|(alert, _)| alert.component.as_str()).collect(),
+            member_alerts: members.iter().map(|(alert, _)| *alert).collect(),
+            impaired_hosts: impaired.flat_map(|(_, firing)| hosts(firing)).collect(),
             down: BTreeSet::new(),
             lacking_data: BTreeSet::new(),
             alarms: Alarms::new(),
@@ -153,13 +156,15 @@ struct Round<'a> {
     firing: Firing,
     /// The hosts with one of the [`HOST_FAULTS`].
     faulty_hosts: BTreeSet<String>,
+    /// Their members may pass their probes, but a quorum that needs them is unstable.
+    impaired_hosts: BTreeSet<String>,
     /// The components whose `Lost` alert fires.
     down: BTreeSet<String>,
     /// The components that need a data store that is down.
     lacking_data: BTreeSet<String>,
     scopes: &'a [components::Scope],
-    /// The components whose members the metrics describe.
-    probed: BTreeSet<&'a str>,
+    /// All of them, firing or not.
+    member_alerts: Vec<&'a Alert>,
     alarms: Alarms,
 }
 
@@ -291,7 +296,10 @@ impl Round<'_> {
     /// that also counts simultaneous failures, which a primary and its replica do not survive.
     fn has_margin(&self, component: &str) -> bool {
         let hosts: Vec<_> = self.cluster.hosts.iter().map(|host| host.name.clone()).collect();
-        let up = |other: &str, host: &HostName| !self.probed.contains(other) || self.is_healthy(other, host);
+        let probed: BTreeSet<_> = self.member_alerts.iter().map(|alert| alert.component.as_str()).collect();
+        let up = |other: &str, host: &HostName| {
+            !self.impaired_hosts.contains(host.as_str()) && (!probed.contains(other) || self.is_healthy(other, host))
+        };
         let rules = self.scopes.iter().map(|scope| &scope.rule);
         let mut rules = rules.filter(|rule| rule.leaves().iter().any(|(other, _)| *other == component)).peekable();
         rules.peek().is_some()
@@ -365,8 +373,24 @@ impl Round<'_> {
                 }
                 (None, _) => Line::new(Section::Cause, reading("event-reading")),
             };
-            self.raise(name.join(":"), Alarm { severity, hold_s, lines: vec![line] }, deploying);
+            let mut lines = vec![line];
+            lines.extend(
+                host.filter(|_| watch.name == NETWORK_IMPAIRED).into_iter().flat_map(|it| self.margins_lost_with(it)),
+            );
+            self.raise(name.join(":"), Alarm { severity, hold_s, lines }, deploying);
         }
+    }
+
+    /// The data stores that have no margin while this host is impaired.
+    fn margins_lost_with(&self, host: &str) -> Vec<Line> {
+        let is_affected = |alert: &&&Alert| {
+            alert.level == Level::NoMargin
+                && alert.is_stateful()
+                && alert.hosts.iter().any(|member| member.as_str() == host)
+                && !self.has_margin(&alert.component)
+        };
+        let affected = self.member_alerts.iter().filter(is_affected);
+        affected.map(|alert| Line::of_component(Section::Redundancy, "event-no-margin", &alert.component)).collect()
     }
 
     fn is_symptom(&self, alert: &ReadingAlert, component: &str, host: Option<&str>) -> bool {

@@ -128,7 +128,12 @@ fn a_host_that_yields_its_virtual_ips_has_one_cause() {
     let impaired = probe("vip", false) + "quorate_network_impaired 1\n";
     assert_eq!(
         lines(&evaluate(&cluster(""), &["", "", &impaired])),
-        ["event-network hosts=node3", "event-reduced componentList=vip", "event-step-network hosts=node3"]
+        [
+            "event-network hosts=node3",
+            "event-no-margin componentList=etcd, galera",
+            "event-reduced componentList=vip",
+            "event-step-network hosts=node3"
+        ]
     );
 }
 
