@@ -27,12 +27,15 @@ const BUFFER_BYTES: usize = 64 << 10;
 /// overlook a second one in the same record.
 type Records = Vec<Vec<u8>>;
 
-/// Returns when either side closes. Nothing that the replica sends reaches the source before a later call of `flush` has
+/// Returns when either side closes, or `max_records` have been sent to the source.
+///
+/// Nothing that the replica sends reaches the source before a later call of `flush` has
 /// succeeded, because the source also takes a request for its log as an acknowledgement.
 pub(super) async fn forward(
     replica: TcpStream,
     source: SocketAddr,
     tls: &TlsFiles,
+    mut max_records: usize,
     flush: impl Fn() -> io::Result<()> + Clone + Send + 'static,
 ) -> io::Result<()> {
     let (mut replica, mut source) = tokio::time::timeout(HANDSHAKE_TIMEOUT, handshake(replica, source, tls)).await??;
@@ -46,6 +49,10 @@ pub(super) async fn forward(
                 flushing = None;
                 for record in flushed?? {
                     send(&mut source, &record).await?;
+                    max_records = max_records.saturating_sub(1);
+                }
+                if max_records == 0 {
+                    return Ok(());
                 }
             }
             record = replica.fill_buf(), if waiting.len() < MAX_WAITING_RECORDS => {

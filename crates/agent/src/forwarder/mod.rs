@@ -25,6 +25,9 @@ use crate::{Error, port};
 
 /// systemd's watchdog expires after three seconds.
 const WATCHDOG_INTERVAL: Duration = Duration::from_secs(1);
+/// rustls would renew its key after 2^24 records. Two threads of the primary share the TLS session without a lock, so
+/// they cannot handle that safely. The replica reconnects at once.
+const MAX_RECORDS: usize = 1 << 23;
 const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Runs until the process is terminated. The replica then reconnects, and resumes after its last received event.
@@ -54,6 +57,9 @@ async fn serve(listener: std::net::TcpListener) -> io::Result<()> {
             accepted = listener.accept() => accepted,
             _ = watchdog.tick() => {
                 let _ = sd_notify::notify(&[NotifyState::Watchdog]);
+                // An asynchronous replica sends nothing, so no flush would close its purged logs.
+                let flusher = Arc::clone(&flusher);
+                tokio::task::spawn_blocking(move || flusher.try_lock().map(|mut it| it.close_deleted_files()).is_ok());
                 continue;
             }
         };
@@ -86,5 +92,5 @@ async fn forward(replica: TcpStream, flusher: Arc<Mutex<RelayFlusher>>) -> io::R
         let flushed = flusher.lock().unwrap_or_else(PoisonError::into_inner).flush();
         flushed.map_err(|error| io::Error::other(format!("cannot flush the relay log: {error}")))
     };
-    connection::forward(replica, source, &tls, flush).await
+    connection::forward(replica, source, &tls, MAX_RECORDS, flush).await
 }

@@ -9,6 +9,7 @@ use tokio::task::JoinHandle;
 use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
 const PACKET: &[u8] = b"\x01\0\0\0x";
+const MAX_RECORDS: usize = 4;
 /// Long enough for bytes to arrive if they were wrongly passed on.
 const QUIET: Duration = Duration::from_millis(100);
 
@@ -53,8 +54,9 @@ async fn connect(of_replica: usize, of_source: usize) -> io::Result<Peers> {
     let (flushes, results) = mpsc::channel();
     let results = Arc::new(Mutex::new(results));
     let flush = move || results.lock().unwrap().recv().map_err(io::Error::other)?;
-    let forwarder =
-        tokio::spawn(async move { super::connection::forward(near.accept().await?.0, far_address, &own, flush).await });
+    let forwarder = tokio::spawn(async move {
+        super::connection::forward(near.accept().await?.0, far_address, &own, MAX_RECORDS, flush).await
+    });
     let replica = async {
         let mut stream = TcpStream::connect(near_address).await?;
         stream.read_exact(&mut [0; PACKET.len()]).await?;
@@ -106,6 +108,7 @@ async fn acknowledgements_wait_for_a_later_flush_and_share_it() {
     for expected in [b"b", b"c", b"d"] {
         assert_eq!(peers.next_record().await, expected);
     }
+    assert_eq!(peers.next_record().await, b"", "the limit of records ends the connection");
 }
 
 #[tokio::test]

@@ -1,7 +1,7 @@
 //! Inspects the local server over a persistent session.
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
+use std::io;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -13,7 +13,10 @@ use wire::database::replication::{FILTERED, WAS_FILTERED};
 
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
-use super::{RelayFlusher, ReplicationHost, accounts, binary_log, data_identity, divergence, filter, instance, route};
+use super::{
+    RelayFlusher, ReplicationHost, accounts, binary_log, data_identity, divergence, filter, instance, relay_flush,
+    route,
+};
 use crate::mariadb::{Session, SessionError, allows_writes, blocker, log_files};
 
 /// The timeout of each query.
@@ -116,12 +119,16 @@ impl Inspector {
     /// The primary also relies on the received position that a synchronous replica reports, for commits that were logged
     /// before it began to acknowledge. The forwarder does not see that report.
     fn flush_received(&mut self, raw: &RawStatus) -> Result<(), SessionError> {
-        if !(self.settings.sync_relay_log && raw.acknowledges() && raw.is_forwarded()) {
-            return Ok(());
-        }
-        match self.flusher.flush() {
-            // A deleted relay log is reported as a stopped applier.
-            Err(error) if error.kind() != ErrorKind::NotFound => {
+        self.flusher.close_deleted_files();
+        let result = match raw.is_forwarded() {
+            true if relay_flush::has_failed() => Err(io::Error::other("an earlier flush has failed")),
+            true if self.settings.sync_relay_log && raw.acknowledges() => self.flusher.flush(),
+            _ => Ok(()),
+        };
+        match result {
+            // No position is reported, and the server is restarted. A deleted relay log counts as a stopped applier.
+            Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                tracing::warn!(%error, "cannot flush the relay log");
                 Err(SessionError::Unresponsive(format!("cannot flush the relay log: {error}")))
             }
             _ => Ok(()),

@@ -10,17 +10,22 @@ use std::path::Path;
 use components::RELAY_FORWARDER_ADDRESS as FORWARDER;
 use host_system::{Error, network, store};
 
+use crate::mariadb::{Session, SessionError};
+
 const SOURCE_FILE: &str = "quorate-relay-source";
 
 /// A row of `SHOW SLAVE STATUS`.
 type ReplicaStatus = BTreeMap<String, String>;
 
-/// The address to which the replica connects in order to reach `source`. Replication must be stopped. Without a
-/// forwarder, it connects directly and flushes every event, which is slower but as safe.
-pub(super) fn prepare(data: &Path, source: SocketAddr, needs_flush: bool) -> Result<SocketAddr, Error> {
-    if !needs_flush || !is_forwarder_listening() {
-        return Ok(source);
-    }
+/// Whether the forwarder runs, and speaks the servers' TLS. Otherwise the replica connects directly and flushes every
+/// event, which is slower but as safe. All members have the same TLS settings.
+pub(super) fn can_forward(session: &mut Session) -> Result<bool, SessionError> {
+    let has_usual_tls = "SELECT IFNULL(@@ssl_cipher, '') = '' AND @@tls_version REGEXP '1[.][23]'";
+    Ok(is_forwarder_listening() && session.first(has_usual_tls)? == Some(true))
+}
+
+/// Points the forwarder at `source`, and returns its address. Replication must be stopped.
+pub(super) fn forward_to(data: &Path, source: SocketAddr) -> Result<SocketAddr, Error> {
     store::replace(&data.join(SOURCE_FILE), source.to_string().as_bytes(), 0o644).map(|()| FORWARDER)
 }
 

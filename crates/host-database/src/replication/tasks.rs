@@ -13,7 +13,7 @@ use host_system::{Error, clock, processes};
 
 use super::{
     COMPONENT, Donor, Gate, ReplicationHost, Settings, accounts, audit, binary_log, copy, data_identity, divergence,
-    events, filter, inspect, instance, relay, route, server, upgrade,
+    events, filter, inspect, instance, relay, relay_flush, route, server, upgrade,
 };
 use crate::mariadb::{Session, SessionError, blocker, guarded_variables, literal, log_files, quote};
 
@@ -88,6 +88,7 @@ impl TaskRunner {
             );
             return Err(Error::Other(message));
         }
+        relay_flush::clear_failure()?;
         let replays = relay::is_marked(&self.site.data_dir);
         if replays {
             relay::remove_position_files(&self.site.data_dir)?;
@@ -158,10 +159,12 @@ impl TaskRunner {
         // Changing the source discards the relay log anyway. The position files are rarely flushed, so after a power
         // loss they may refer to missing logs. `CHANGE MASTER` would then fail permanently with error 1201.
         execute(&mut session, "RESET SLAVE")?;
+        relay_flush::clear_failure()?;
         // An inspection that saw the old source's threads must not attribute them to the newly recorded source.
         instance::renew()?;
         let source = SocketAddr::new(address, self.site.replication_port);
-        let first_hop = route::prepare(&self.site.data_dir, source, self.settings.sync_relay_log)?;
+        let forwards = self.settings.sync_relay_log && route::can_forward(&mut session)?;
+        let first_hop = if forwards { route::forward_to(&self.site.data_dir, source)? } else { source };
         execute(&mut session, &self.change_master(first_hop))?;
         if let Some(delay) = delay {
             guarded_variables::record(COMPONENT, "MASTER_DELAY", &delay, "0");

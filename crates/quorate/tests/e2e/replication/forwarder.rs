@@ -55,6 +55,14 @@ fn a_killed_restarted_frozen_or_stopped_forwarder_fails_no_write() {
     writer.await_writes(20, LIMIT);
     demo.run(&["apply", "--yes"]);
     demo.wait_for_recovery("`apply` has started the forwarder");
+
+    let replica = demo.primary_and_sync().1;
+    let process = demo.invocation(&replica, "mariadb.service");
+    demo.sh(&replica, "setpriv --reuid=mysql touch /run/quorate/relay/flush-failed");
+    eventually("a failed flush restarts the replica", LIMIT, || {
+        demo.invocation(&replica, "mariadb.service") != process
+    });
+    demo.wait_for_recovery("the replica has a new relay log");
     let written = writer.stop();
     HOSTS.iter().for_each(|host| written.assert_on(&demo, host));
     assert_eq!(demo.invocation(&primary, "mariadb.service"), server);
