@@ -87,3 +87,30 @@ fn damage_is_reported_until_it_is_repaired(demo: &Demo, kind: &str, folder: &str
         demo.status().expect(0);
     }
 }
+
+#[test]
+fn a_restore_names_only_running_services_and_a_dead_backup_host_gets_a_remedy() {
+    let service = "  endpoints: [{ name: database, host: node1 }]
+  services:
+    - { name: web, hosts: [node2], run: { command: [/bin/sleep, infinity], env: { DB: '{{ database.app.url }}' } } }
+";
+    let filesystems = vec!["/srv/glusterfs=400M".parse().unwrap()];
+    let options = lab::Options { filesystems, bare: false, ..options("e2e-backup-advice", 3) };
+    let mut demo = Demo::with_options(&format!("{FILE}{service}"), options);
+    demo.add_backups("single: {}", "single: {}\n    backup: { to: { directory: { path: /srv/backup } } }");
+    demo.sh("node1", "mkdir /srv/backup");
+    demo.apply().expect(0);
+    demo.sh("node1", "mariadb -e 'CREATE TABLE app.t (id INT PRIMARY KEY)'");
+    demo.run(&["backup", "create", "db"]).expect(0);
+    let names_web = || {
+        let declined = demo.run(&["backup", "restore", "db", "latest", "--table", "app.t", "--replace"]).expect(2);
+        (declined.stdout + &declined.stderr).says(msg!("note-restore-services-in-use", services = "web"))
+    };
+    assert!(names_web());
+    demo.run(&["service", "stop", "web", "--yes"]).expect(0);
+    assert!(!names_web());
+
+    demo.lab.kill("node1").unwrap();
+    let listed = demo.run(&["backup", "list", "files"]);
+    assert!(listed.code != 0 && listed.stderr.says(msg!("note-files-hosts-down", hosts = "node1")), "{listed:?}");
+}

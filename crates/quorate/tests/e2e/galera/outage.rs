@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::support::neighbour::Neighbour;
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually};
@@ -93,4 +94,20 @@ fn galera_bootstraps_from_the_member_that_stopped_last() {
     assert_eq!(HOSTS.into_iter().filter(has_bootstrapped).collect::<Vec<_>>(), ["node3"]);
     scene.demo.wait_for_recovery("a writer is elected, and the balancers know it");
     scene.assert_nothing_lost();
+}
+
+#[test]
+fn a_member_that_the_recovery_holds_is_not_reported_as_a_failed_start() {
+    let demo = Demo::deployed("e2e-galera-held");
+    // The state between two rounds of the recovery daemon, which has killed the server.
+    demo.sh(
+        "node3",
+        "systemctl stop quorate-galera-recover; systemctl kill --signal=KILL mariadb; systemctl stop mariadb
+         touch /run/quorate/galera-held.json",
+    );
+    let status = demo.status().stdout;
+    assert!(
+        status.says(msg!("note-galera-recovery-held")) && !status.says(msg!("note-database-not-started")),
+        "{status}"
+    );
 }
