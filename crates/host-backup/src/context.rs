@@ -16,8 +16,8 @@ use wire::backup::{
     ListedBackup, STATUS_PATH,
 };
 
+use super::damage;
 use super::target::Target;
-use super::{damage, now_s};
 
 /// Records are a few hundred bytes.
 const MAX_RECORD_BYTES: u64 = 64 << 10;
@@ -67,7 +67,7 @@ impl Context {
             }
             let archive = name.object_name("age");
             let failed = match archives.contains(&name) {
-                true => failed.contains(&name).then(|| damage::read(self, &archive)).flatten(),
+                true => failed.contains(&name).then(|| damage::read(self, &archive)),
                 false => Some(self.missing(&archive)),
             };
             let is_verified = verified.contains(&name) && failed.is_none();
@@ -81,7 +81,7 @@ impl Context {
 
     fn missing(&self, object: &str) -> FailedVerification {
         let why = Note::new("backup-object-missing").with("object", object).with("target", &self.target);
-        FailedVerification { host: self.config.host.clone(), at_s: now_s(), why }
+        damage::found_now(self, why)
     }
 
     /// The start times of this cluster's complete and running backups.

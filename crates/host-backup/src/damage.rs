@@ -8,9 +8,13 @@ use wire::{Note, code};
 use super::context::Context;
 use super::{now_s, status};
 
-/// The damage that an earlier read of this encrypted object has found.
-pub(super) fn read(context: &Context, object: &str) -> Option<FailedVerification> {
-    context.read_json(&damage_marker(object)).ok()
+/// The content of this encrypted object's marker, which is listed at the target. An unreadable marker counts too.
+pub(super) fn read(context: &Context, object: &str) -> FailedVerification {
+    context.read_json(&damage_marker(object)).unwrap_or_else(|error| found_now(context, error.note()))
+}
+
+pub(super) fn found_now(context: &Context, why: Note) -> FailedVerification {
+    FailedVerification { host: context.config.host.clone(), at_s: now_s(), why }
 }
 
 /// Records the outcome of reading a whole backup, and passes it on. A success clears earlier damage, because the
@@ -19,10 +23,9 @@ pub(super) fn record<T>(context: &Context, object: &str, is_own: bool, outcome: 
     let marker = damage_marker(object);
     let written = match &outcome {
         Err(Error::Noted(why)) if is_own && is_damage(why, object) => {
-            let failed = FailedVerification { host: context.config.host.clone(), at_s: now_s(), why: why.clone() };
-            context.put_json(&marker, &failed)
+            context.put_json(&marker, &found_now(context, why.clone()))
         }
-        Ok(_) if is_own && read(context, object).is_some() => context.target.remove(&marker),
+        Ok(_) if is_own && context.target.get(&marker, 1).is_ok() => context.target.remove(&marker),
         _ => return outcome,
     };
     // A restore must also work from a read-only target, which the timers report.

@@ -46,7 +46,7 @@ pub(super) fn list_stored(context: &Context) -> Result<FileBackups, Error> {
 pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
     let stored = list_stored(context)?;
     let listed = |backup: &Snapshot| {
-        let failed = stored.damaged.get(backup).and_then(|it| damage::read(context, &object_name(it, ARCHIVE_SUFFIX)));
+        let failed = stored.damaged.get(backup).map(|it| damage::read(context, &object_name(it, ARCHIVE_SUFFIX)));
         ListedFiles { failed, ..to_listed(context, backup, verification(context, &stored, backup)) }
     };
     Ok(stored.complete.iter().map(listed).collect())

@@ -42,7 +42,7 @@ pub(super) fn list(context: &Context, instance: EtcdInstance) -> Result<Vec<List
         name: s.name(),
         taken_s: s.taken_s,
         of_another: s.cluster != context.cluster_id(),
-        failed: (!intact.contains(&s)).then(|| damage::read(context, &s.object_name(instance))).flatten(),
+        failed: (!intact.contains(&s)).then(|| damage::read(context, &s.object_name(instance))),
     };
     Ok(all.into_iter().map(to_listed).collect())
 }

@@ -78,6 +78,9 @@ fn damage_is_reported_until_it_is_repaired(demo: &Demo, kind: &str, folder: &str
         let failed = run(format!("backup verify {kind} {name} --json")).expect(1).json();
         assert_eq!(failed["errors"][0]["code"], "backup-tampered");
         assert!(run(format!("backup list {kind}")).expect(0).stdout.says(msg!("backup-verified-failed")));
+        demo.sh("node1", &format!("truncate -s 0 /srv/backup/demo/{folder}/{name}*.failed"));
+        let listed = run(format!("backup list {kind}")).expect(0).stdout;
+        assert!(listed.says(msg!("backup-verified-failed")), "a damaged marker must still count: {listed}");
         let status = demo.status();
         assert!(status.code == 3 && status.stdout.says(msg!("note-backup-damaged", backup = name)), "{status:?}");
 
