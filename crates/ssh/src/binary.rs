@@ -1,6 +1,5 @@
 //! A binary to upload to hosts, with its hash and compressed form. Each is computed at most once for all hosts.
 
-use std::fmt::Write as _;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write as _};
 use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
@@ -8,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
-use flate2::{Compression, write::GzEncoder};
-use ring::digest::{SHA256, digest};
+use ring::digest::{Context, SHA256};
 use tokio::sync::OnceCell;
 
 use crate::build_id::BuildId;
+use crate::compression::Encoding;
 
 /// An executable for the hosts; cheap to clone.
 #[derive(Clone)]
@@ -23,6 +22,7 @@ struct Inner {
     size: u64,
     summary: OnceLock<Summary>,
     gzip: OnceCell<Bytes>,
+    zstd: OnceCell<Bytes>,
 }
 
 enum Content {
@@ -70,7 +70,13 @@ impl Binary {
     pub fn new(bytes: impl Into<Bytes>) -> Self {
         let bytes = bytes.into();
         let size = bytes.len() as u64;
-        Self(Arc::new(Inner { content: Content::Bytes(bytes), size, summary: OnceLock::new(), gzip: OnceCell::new() }))
+        Self(Arc::new(Inner {
+            content: Content::Bytes(bytes),
+            size,
+            summary: OnceLock::new(),
+            gzip: OnceCell::new(),
+            zstd: OnceCell::new(),
+        }))
     }
 
     /// The running binary, with its hash cached in the file `cache`. `None` except on Linux: hosts could not run it.
@@ -88,7 +94,7 @@ impl Binary {
         let cache = Cache { path: cache, file_stamp: format!("{} {} {} {times} ", m.dev(), m.ino(), m.size()) };
         let summary = cache.read().map_or_else(OnceLock::new, OnceLock::from);
         let content = Content::File { file, read: OnceLock::new(), cache, release };
-        Ok(Self(Arc::new(Inner { content, size: m.size(), summary, gzip: OnceCell::new() })))
+        Ok(Self(Arc::new(Inner { content, size: m.size(), summary, gzip: OnceCell::new(), zstd: OnceCell::new() })))
     }
 
     /// The hexadecimal hash in the binary's file name on hosts. The first call takes a few milliseconds per MB.
@@ -103,10 +109,8 @@ impl Binary {
 
     fn summary(&self) -> &Summary {
         self.0.summary.get_or_init(|| {
-            let mut summary = Summary { sha256: String::with_capacity(64), build_id: None };
-            for byte in digest(&SHA256, self.bytes()).as_ref() {
-                let _ = write!(summary.sha256, "{byte:02x}");
-            }
+            // Reading from memory cannot fail.
+            let mut summary = Summary { sha256: sha256_of(&self.bytes()[..]).unwrap_or_default(), build_id: None };
             if let Content::File { cache, release, .. } = &self.0.content {
                 summary.build_id = release.and_then(|release| release.find_in(self.bytes())).map(str::to_owned);
                 // The result of a failed read must not outlive this run.
@@ -180,21 +184,30 @@ impl Binary {
         field(40, 8).saturating_add(field(58, 2) * field(60, 2)) <= self.0.size
     }
 
-    /// Compresses at the fastest level, because higher ones cost more time than they save.
-    pub(crate) async fn gzip(&self) -> Bytes {
+    /// The content in an encoding for the upload.
+    pub(crate) async fn encoded(&self, encoding: Encoding) -> Bytes {
+        let cached = match encoding {
+            Encoding::Plain => return self.bytes().clone(),
+            Encoding::Gzip => &self.0.gzip,
+            Encoding::Zstd => &self.0.zstd,
+        };
         let compress = || async {
-            let bytes = self.bytes().clone();
-            tokio::task::spawn_blocking(move || {
-                let mut encoder = GzEncoder::new(Vec::with_capacity(bytes.len() / 2), Compression::fast());
-                encoder.write_all(&bytes)?;
-                encoder.finish().map(Bytes::from)
-            })
-            .await
-            .map_err(std::io::Error::other)?
+            let binary = self.clone();
+            let task = tokio::task::spawn_blocking(move || encoding.encode(binary.bytes()).map(Bytes::from));
+            task.await.map_err(io::Error::other)?
         };
         // Writing to memory cannot fail. If the task is cancelled, the empty body fails the checksum on the host.
-        self.0.gzip.get_or_try_init(compress).await.cloned().unwrap_or_default()
+        cached.get_or_try_init(compress).await.cloned().unwrap_or_default()
     }
+}
+
+/// The hexadecimal SHA-256 of a stream, which is not kept in memory.
+pub fn sha256_of(mut input: impl Read) -> io::Result<String> {
+    let (mut context, mut buffer) = (Context::new(&SHA256), vec![0; 128 << 10]);
+    while let length @ 1.. = input.read(&mut buffer)? {
+        context.update(buffer.get(..length).unwrap_or_default());
+    }
+    Ok(context.finish().as_ref().iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat())
 }
 
 impl std::fmt::Debug for Binary {
@@ -210,7 +223,7 @@ mod tests {
     #[test]
     fn a_script_has_a_hash_but_no_architecture() {
         let script = Binary::new(b"#!/bin/sh\n".as_slice());
-        assert_eq!(script.sha256().len(), 64);
+        assert_eq!(script.sha256(), "a8076d3d28d21e02012b20eaf7dbf75409a6277134439025f282e368e3305abf");
         assert_eq!(script.architecture(), None);
     }
 

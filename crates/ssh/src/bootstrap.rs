@@ -57,6 +57,7 @@ pub(crate) struct Ready {
     pub is_root: bool,
     pub architecture: String,
     pub is_installed: bool,
+    pub has_zstd: bool,
 }
 
 /// Finds the first line that begins with `prefix`, skipping any login shell output. Returns the rest of that line and
@@ -77,7 +78,12 @@ impl Ready {
     pub(crate) fn parse(rest: &str) -> Option<Self> {
         let mut words = rest.split_whitespace();
         let (uid, architecture, state) = (words.next()?, words.next()?, words.next()?);
-        Some(Self { is_root: uid == "0", architecture: architecture.to_owned(), is_installed: state == "have" })
+        Some(Self {
+            is_root: uid == "0",
+            architecture: architecture.to_owned(),
+            is_installed: state == "have",
+            has_zstd: words.next() == Some("zstd"),
+        })
     }
 }
 

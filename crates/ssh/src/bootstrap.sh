@@ -19,8 +19,11 @@ case $(stat -c "%u:%a:%F:%s:%Y" "$dir" "$program" 2>/dev/null) in
 0:755:regular file:$size:@MTIME@") state=have ;;
 esac
 uid=$(id -u)
+# Run it, because a broken installation must not prevent the upload.
+zstd=
+[ $state = have ] || ! zstd --version < /dev/null > /dev/null 2>&1 || zstd=zstd
 # The line begins with a line end, because a talkative shell profile may have left one open.
-printf "\nquorate-ready %s %s %s\n" "$uid" "$machine" "$state"
+printf "\nquorate-ready %s %s %s %s\n" "$uid" "$machine" "$state" "$zstd"
 [ "$uid" = 0 ] && [ -n "$sha256" ] || exit 1
 if [ $state = need ]; then
 read -r how count || exit 1
@@ -28,7 +31,7 @@ mkdir -p "$dir" && chown 0:0 "$dir" && chmod 755 "$dir" || fail directory
 tmp=$(mktemp "$dir/.upload.XXXXXXXX") || fail directory
 trap "rm -f $tmp" EXIT
 case $how in
-gzip) head -c "$count" | gzip -dc > "$tmp" || fail write ;;
+gzip | zstd) head -c "$count" | "$how" -dc > "$tmp" || fail write ;;
 *) head -c "$count" > "$tmp" || fail write ;;
 esac
 [ "$(stat -c %s "$tmp")" = "$size" ] && chmod 755 "$tmp" || fail checksum

@@ -13,6 +13,7 @@ mod binary;
 mod bootstrap;
 mod build_id;
 mod channel;
+mod compression;
 pub mod config;
 mod connect;
 mod error;
@@ -29,7 +30,7 @@ mod trust;
 mod upload;
 mod verifier;
 
-pub use binary::Binary;
+pub use binary::{Binary, sha256_of};
 pub use build_id::BuildId;
 pub use channel::{Exec, Exit, Stdin, Stdout};
 pub use connect::Connector;

@@ -12,6 +12,7 @@ use wire::Note;
 use crate::binary::Binary;
 use crate::bootstrap::{self, Ready, count_prompts, diagnose, find_line, tail};
 use crate::channel::{Exec, Exit, with_timeout};
+use crate::compression::Encoding;
 use crate::error::{Error, Phase, SudoReason};
 use crate::host_binaries::HostBinaries;
 use crate::pipe::HelperPipe;
@@ -20,10 +21,6 @@ use crate::target::{Sudo, Target};
 
 /// Exceeds any login banner. A shell that prints more before the ready line is unusable.
 const MAX_BANNER_BYTES: usize = 256 * 1024;
-
-/// Above this round-trip time, the upload is compressed. Within one site it is below a millisecond, but it appears
-/// longer while this machine is busy.
-const LAN_ROUND_TRIP: Duration = Duration::from_millis(20);
 
 /// The upload timeout applies to each chunk separately.
 const CHUNK_SIZE: usize = 1024 * 1024;
@@ -57,7 +54,8 @@ impl Session {
             binaries.select(&ready.architecture).map_err(|reason| Error::Architecture { host: host(), reason })?;
         let mut uploaded = None;
         if !ready.is_installed {
-            uploaded = Some(startup.upload(binary, dir).await?);
+            let encoding = Encoding::select(ready.has_zstd, self.round_trip());
+            uploaded = Some(startup.upload(binary, encoding, dir).await?);
         }
         Ok(HelperPipe::new(self.clone(), startup.exec, startup.output, uploaded))
     }
@@ -116,10 +114,9 @@ impl Startup<'_> {
     }
 
     /// Returns the number of bytes sent.
-    async fn upload(&mut self, binary: &Binary, dir: &str) -> Result<u64, Error> {
+    async fn upload(&mut self, binary: &Binary, encoding: Encoding, dir: &str) -> Result<u64, Error> {
         let _permit = UPLOAD_SLOTS.acquire().await;
-        let is_lan = self.session.round_trip().is_some_and(|time| time < LAN_ROUND_TRIP);
-        let (encoding, body) = if is_lan { ("plain", binary.bytes().clone()) } else { ("gzip", binary.gzip().await) };
+        let (body, encoding) = (binary.encoded(encoding).await, encoding.name());
         tracing::debug!(host = self.target.host, how = encoding, bytes = body.len(), "uploading the helper");
 
         let limit = self.session.limits().start;

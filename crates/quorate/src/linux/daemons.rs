@@ -98,8 +98,8 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         }
         HostCommand::Helper => Ok(host::helper::serve()),
         HostCommand::Checksum => {
-            let program = std::fs::read("/proc/self/exe").map(ssh::Binary::new);
-            println!("{}", program.map_err(|e| Failure::failed(e.to_string()))?.sha256());
+            let checksum = std::fs::File::open("/proc/self/exe").and_then(ssh::sha256_of);
+            println!("{}", checksum.map_err(|e| Failure::failed(e.to_string()))?);
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::UndoFault { id } => Ok(host::faults::run_undo_command(&id)),

@@ -198,7 +198,6 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     let session = server.connector().connect(&server.root_target()).await.unwrap();
     let binary = large_helper(2, 1);
     let mut pipe = start_helper(&session, &server, &binary).await;
-    // On a busy machine, the round trip may be slow enough to enable compression.
     let full_size = binary.bytes().len() as u64;
     assert!(
         pipe.uploaded_bytes().is_some_and(|bytes| (full_size / 2..=full_size).contains(&bytes)),
@@ -235,6 +234,23 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     }
     let files: Vec<_> = fs::read_dir(server.helper_dir()).unwrap().map(|e| e.unwrap().file_name()).collect();
     assert_eq!(files.len(), 1, "{files:?}");
+}
+
+#[tokio::test]
+async fn the_upload_uses_zstd_only_if_it_works_on_the_host() {
+    let server = Server::start();
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
+    // Large enough for two compressed parts. gzip needs a thousandth of the size, and zstd much less.
+    let padded = |filler: u8| Binary::new([ECHO.as_bytes(), &vec![filler; 17 << 20]].concat());
+    let mut pipe = start_helper(&session, &server, &padded(b'a')).await;
+    assert!(pipe.uploaded_bytes().is_some_and(|bytes| bytes < 5000), "{:?}", pipe.uploaded_bytes());
+    assert_echoes(&mut pipe, 100).await;
+
+    let mut exec = session.exec("mount --bind /bin/false $(command -v zstd)").await.unwrap();
+    assert_eq!(exec.wait().await, Exit::Status(0));
+    let mut pipe = start_helper(&session, &server, &padded(b'b')).await;
+    assert!(pipe.uploaded_bytes().is_some_and(|bytes| bytes > 5000), "{:?}", pipe.uploaded_bytes());
+    assert_echoes(&mut pipe, 100).await;
 }
 
 #[tokio::test]

@@ -1,5 +1,5 @@
 //! A real sshd on a loopback port. It has its own mount namespace with private accounts, sudoers and home directories,
-//! so the machine is not changed. Needs root, openssh-server, sudo and util-linux.
+//! so the machine is not changed. Needs root, openssh-server, sudo, util-linux and zstd.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write;
