@@ -11,7 +11,8 @@ libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     }
     let (head, tail) = bytes.split_at(bytes.iter().position(|byte| *byte == 0).map_or(bytes.len(), |zero| zero + 1));
     if let Ok(request) = frame::decode_request(head, tail.to_vec()) {
-        let again = frame::encode_request(request.clone()).and_then(|(head, tail)| frame::decode_request(&head, tail));
+        let again =
+            frame::encode_request(request.clone(), None).and_then(|(head, tail)| frame::decode_request(&head, tail));
         assert!(again.is_ok_and(|a| a == request));
     }
     if let Ok(reply) = frame::decode::<Envelope<Reply>>(bytes) {

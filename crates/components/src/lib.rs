@@ -98,6 +98,7 @@ pub use gateway::proxy::{HEALTH_PATH as GATEWAY_HEALTH_PATH, config_path as gate
 pub use kubernetes::runtime::binary_directories;
 pub use link::primary_link_probe;
 pub use model::reserved;
+pub use names::request_dictionary;
 pub use overview::{
     attach_inputs, by_id, by_leaf, capabilities, capability_of, component_number, components_on_host, console_clash,
     export, external_balancer, external_facts, external_query, firewall_rules, global_predecessors, handover,

@@ -13,11 +13,13 @@ use std::time::{Duration, Instant};
 use std::{fs, thread};
 
 use host_database::agent;
+use host_system::resources::block;
 use host_system::store::Store;
 use host_system::{Error, history, image, journal, lock, progress, reboot};
 use nix::fcntl::{FcntlArg, fcntl};
 use retry::Retry;
 use wire::database::replication::{AgentReply, AgentRequest};
+use wire::dictionary::{COMPRESSED_MARKER, Dictionary};
 use wire::etcd::snapshot::{EtcdInstance, SnapshotReply, SnapshotRequest};
 use wire::history::Topic;
 use wire::maintenance::Drain;
@@ -44,10 +46,12 @@ pub fn serve() -> ExitCode {
     frame::raise_mmap_threshold();
     // A larger pipe saves sixteen context switches with sshd per chunk of a blob. Stdin need not be a pipe.
     let _ = fcntl(&input, FcntlArg::F_SETPIPE_SZ(1 << 20));
+    let dictionary = local_dictionary(&store);
+    send_reply(&output, &Envelope { id: 0, body: Reply::Dictionary(dictionary.id()) });
     let mut running = Vec::new();
     let connection = Arc::new(Connection::default());
     let code = loop {
-        let request = match read_request(&mut input) {
+        let request = match read_request(&mut input, &dictionary) {
             Ok(Some(request)) => request,
             Ok(None) => break ExitCode::SUCCESS,
             Err(error) => {
@@ -65,11 +69,7 @@ pub fn serve() -> ExitCode {
             {
                 connection.token.store(token, Ordering::SeqCst);
             }
-            if let Ok(bytes) = frame::encode(&Envelope { id: request.id, body: reply }) {
-                let mut output = output.lock().unwrap_or_else(PoisonError::into_inner);
-                let length = u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes();
-                let _ = output.write_all(&length).and_then(|()| output.write_all(&bytes)).and_then(|()| output.flush());
-            }
+            send_reply(&output, &Envelope { id: request.id, body: reply });
         }));
     };
     connection.disconnected.store(true, Ordering::SeqCst);
@@ -79,6 +79,21 @@ pub fn serve() -> ExitCode {
         let _ = thread.join();
     }
     code
+}
+
+fn send_reply(output: &Mutex<io::Stdout>, reply: &Envelope<Reply>) {
+    if let Ok(bytes) = frame::encode(reply) {
+        let mut output = output.lock().unwrap_or_else(PoisonError::into_inner);
+        let length = u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes();
+        let _ = output.write_all(&length).and_then(|()| output.write_all(&bytes)).and_then(|()| output.flush());
+    }
+}
+
+/// The dictionary for the whole connection, even if a step changes `/etc/hosts`. On a new host, it matches no cluster.
+fn local_dictionary(store: &Store) -> Dictionary {
+    let manifest = store.manifest().ok().flatten();
+    let hosts = manifest.and_then(|manifest| block::content(components::HOSTS_FILE.as_ref(), &manifest.cluster));
+    Dictionary::from_hosts_block(&hosts.unwrap_or_default())
 }
 
 /// The state of the connection to the CLI, shared by the request threads.
@@ -113,7 +128,10 @@ fn requested_token(request: &Request) -> Option<u64> {
     }
 }
 
-fn read_request(input: &mut impl BufRead) -> Result<Option<Envelope<Request>>, Box<dyn std::error::Error>> {
+fn read_request(
+    input: &mut impl BufRead,
+    dictionary: &Dictionary,
+) -> Result<Option<Envelope<Request>>, Box<dyn std::error::Error>> {
     let mut prefix = [0u8; 4];
     match input.read_exact(&mut prefix) {
         Ok(()) => {}
@@ -126,6 +144,9 @@ fn read_request(input: &mut impl BufRead) -> Result<Option<Envelope<Request>>, B
     rest.read_to_end(&mut tail)?;
     if rest.limit() > 0 {
         return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
+    }
+    if head.first() == Some(&COMPRESSED_MARKER) {
+        return Ok(Some(frame::decode(&dictionary.decompress(&[head, tail].concat())?)?));
     }
     Ok(Some(frame::decode_request(&head, tail)?))
 }

@@ -20,3 +20,4 @@ mod simulation;
 mod steps;
 mod stopped_services;
 mod tolerance;
+mod traffic;

@@ -1,10 +1,12 @@
 //! The framing of messages: a four-byte big-endian length, then that many bytes of JSON. A chunk of an image, a blob or
-//! a dump follows its request unencoded, after a zero byte, which never occurs in JSON.
+//! a dump follows its request unencoded, after a zero byte, which never occurs in JSON. A request that lists
+//! hosts may be compressed with a [`Dictionary`] instead.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::database::import::ImportRequest;
+use crate::dictionary::Dictionary;
 use crate::registry::BootstrapRequest;
 use crate::{Envelope, Request};
 
@@ -33,8 +35,16 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, FrameError> {
 }
 
 /// Encodes a request as its head (the JSON and any zero separator) and its binary payload, which is not copied.
-pub fn encode_request(mut request: Envelope<Request>) -> Result<(Vec<u8>, Vec<u8>), FrameError> {
+/// `dictionary` must be the one that the helper has announced.
+pub fn encode_request(
+    mut request: Envelope<Request>,
+    dictionary: Option<&Dictionary>,
+) -> Result<(Vec<u8>, Vec<u8>), FrameError> {
     let mut head = encode(&request)?;
+    // Compression is optional, so its failure is not an error.
+    if let Some(Ok(compressed)) = dictionary.filter(|_| lists_hosts(&request.body)).map(|it| it.compress(&head)) {
+        return Ok((compressed, vec![]));
+    }
     let tail = payload(&mut request).map(std::mem::take);
     head.extend(tail.as_ref().map(|_| 0));
     let tail = tail.unwrap_or_default();
@@ -52,6 +62,10 @@ pub fn decode_request(head: &[u8], tail: Vec<u8>) -> Result<Envelope<Request>, F
         *data = tail;
     }
     Ok(request)
+}
+
+fn lists_hosts(request: &Request) -> bool {
+    matches!(request, Request::Observe { .. } | Request::Probe { .. } | Request::Finish { .. })
 }
 
 fn payload(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
@@ -93,7 +107,7 @@ mod tests {
                     data,
                 },
             };
-            let (head, tail) = encode_request(message.clone()).unwrap();
+            let (head, tail) = encode_request(message.clone(), Some(&Dictionary::from_hosts_block(""))).unwrap();
             assert_eq!(head.iter().position(|byte| *byte == 0), Some(head.len() - 1));
             assert_eq!(decode_request(&head, tail).unwrap(), message);
         }
@@ -107,7 +121,7 @@ mod tests {
             [DumpRequest::Part { number: 1, data: batch.values.clone() }, DumpRequest::Insert { number: 1, batch }]
         {
             let message = Envelope { id: 7, body: Request::Import(ImportRequest::Dump(request)) };
-            let (head, tail) = encode_request(message.clone()).unwrap();
+            let (head, tail) = encode_request(message.clone(), Some(&Dictionary::from_hosts_block(""))).unwrap();
             assert_eq!(tail, b"('\0')");
             assert_eq!(decode_request(&head, tail).unwrap(), message);
         }

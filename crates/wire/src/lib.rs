@@ -9,6 +9,7 @@ pub mod backup;
 pub mod balancer;
 pub mod code;
 pub mod database;
+pub mod dictionary;
 pub mod disk;
 pub mod encryption;
 pub mod engines;

@@ -209,6 +209,8 @@ pub enum Breakpoint {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Reply {
+    /// The helper's first message, which answers no request: the ID of its [`Dictionary`](crate::dictionary::Dictionary).
+    Dictionary(u64),
     Facts(Box<Facts>),
     Comparison {
         observed: Vec<Comparison>,

@@ -2,6 +2,7 @@
 
 use minijinja::context;
 use model::{Cluster, Host};
+use wire::dictionary::Dictionary;
 use wire::{Probe, ProbeKind, Resource};
 
 use crate::component::*;
@@ -23,6 +24,11 @@ fn hosts_block(cluster: &Cluster) -> String {
     let endpoints: Vec<_> =
         endpoint_host_entries(cluster).map(|(address, names)| format!("{address} {}", names.join(" "))).collect();
     render(include_str!("hosts.j2"), context! { hosts, endpoints })
+}
+
+/// The dictionary that a host derives from its `/etc/hosts` once this cluster file is applied.
+pub fn request_dictionary(cluster: &Cluster) -> Dictionary {
+    Dictionary::from_hosts_block(&hosts_block(cluster))
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {

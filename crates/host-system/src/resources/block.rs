@@ -68,6 +68,11 @@ pub fn observe(path: &Path, marker: &str, content: &str) -> Result<Difference, E
     })
 }
 
+/// The content of the block, if the file has a complete one.
+pub fn content(path: &Path, marker: &str) -> Option<String> {
+    read(path, marker).ok()?.1
+}
+
 /// Whether the file has the block with exactly this content.
 pub fn has_block(path: &Path, marker: &str, content: &str) -> bool {
     observe(path, marker, content).is_ok_and(|difference| difference == Difference::None)

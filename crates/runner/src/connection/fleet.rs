@@ -183,6 +183,10 @@ pub async fn call_hosts<R: Send + 'static>(
     limit: Duration,
     call: impl Fn(&Host) -> Option<Call<R>>,
 ) -> Replies<R> {
+    let dictionary = components::request_dictionary(cluster);
+    for link in links.values() {
+        link.offer_dictionary(&dictionary);
+    }
     let calls = components::memoized(cluster, || {
         cluster.hosts.iter().filter_map(|host| Some((links.get(&host.name)?.clone(), call(host)?))).collect()
     });

@@ -8,6 +8,7 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use ssh::{HelperPipe, HelperSender, Session};
 use tokio::sync::oneshot;
+use wire::dictionary::Dictionary;
 use wire::{Envelope, Note, Reply, Request, Resource, StepRequest, code, frame};
 
 use crate::Error;
@@ -42,6 +43,9 @@ struct Inner {
     changes: OnceLock<ChangeTracker>,
     sender: tokio::sync::Mutex<HelperSender>,
     pending: Arc<Mutex<PendingReplies>>,
+    /// The dictionary of the latest cluster file, which is used only if the helper has the same one.
+    dictionary: Mutex<Option<Dictionary>>,
+    helper_dictionary_id: Arc<OnceLock<u64>>,
     next_id: AtomicU64,
     round_trip_count: AtomicU64,
     /// Bytes of the binary that had to be uploaded first.
@@ -71,10 +75,13 @@ impl Link {
         let (sender, mut receiver) = pipe.split();
         let waiting: Arc<Mutex<PendingReplies>> = Arc::default();
         let for_reader = Arc::clone(&waiting);
+        let helper_dictionary_id: Arc<OnceLock<u64>> = Arc::default();
+        let announced = Arc::clone(&helper_dictionary_id);
         let reader = tokio::spawn(async move {
             let why = loop {
                 match receiver.recv().await {
                     Ok(Some(bytes)) => match frame::decode::<Envelope<Reply>>(&bytes) {
+                        Ok(Envelope { body: Reply::Dictionary(id), .. }) => _ = announced.set(id),
                         Ok(envelope) => {
                             let mut waiting = for_reader.lock().unwrap_or_else(PoisonError::into_inner);
                             if let Some(sender) = waiting.replies.remove(&envelope.id) {
@@ -96,6 +103,8 @@ impl Link {
             changes: OnceLock::new(),
             sender: tokio::sync::Mutex::new(sender),
             pending: waiting,
+            dictionary: Mutex::default(),
+            helper_dictionary_id,
             next_id: AtomicU64::new(1),
             round_trip_count: AtomicU64::new(0),
             uploaded,
@@ -143,6 +152,16 @@ impl Link {
         let _ = self.inner.audit.set(Arc::clone(audit));
     }
 
+    /// Later requests are compressed with this dictionary if the helper has it too.
+    pub(crate) fn offer_dictionary(&self, dictionary: &Dictionary) {
+        *self.inner.dictionary.lock().unwrap_or_else(PoisonError::into_inner) = Some(dictionary.clone());
+    }
+
+    fn shared_dictionary(&self) -> Option<Dictionary> {
+        let offered = self.inner.dictionary.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        offered.filter(|offered| self.inner.helper_dictionary_id.get() == Some(&offered.id()))
+    }
+
     pub(crate) fn downgrade(&self) -> WeakLink {
         WeakLink { host: self.host.clone(), inner: Arc::downgrade(&self.inner) }
     }
@@ -150,7 +169,8 @@ impl Link {
     pub(crate) async fn send(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
         let id = self.inner.next_id.fetch_add(1, Ordering::Relaxed);
         let lost = |why: &Note| Note::new(code::HOST_LOST).with("host", &self.host).with_note("error", why);
-        let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&frame_error(e)))?;
+        let (head, tail) = frame::encode_request(Envelope { id, body: request }, self.shared_dictionary().as_ref())
+            .map_err(|e| lost(&frame_error(e)))?;
         let (sender, receiver) = oneshot::channel();
         {
             let mut waiting = self.inner.pending.lock().unwrap_or_else(PoisonError::into_inner);
