@@ -33,6 +33,7 @@ pub mod resources;
 pub mod selinux;
 pub mod shared_mount;
 pub mod signed;
+pub mod sockets;
 pub mod stalls;
 pub mod store;
 pub mod systemd;

@@ -93,36 +93,52 @@ pub(crate) fn remove_address(address: &Address) -> io::Result<()> {
 
 /// The addresses of all interfaces, and whether each is permanent, which getifaddrs(3) does not report.
 pub(crate) fn addresses() -> io::Result<Vec<(Address, bool)>> {
-    let socket = socket(AddressFamily::Netlink, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::NetlinkRoute)?;
-    send(socket.as_raw_fd(), &Message::new(GET_ADDRESS, REQUEST | DUMP, 1, &[0; 8]).finish(), MsgFlags::empty())?;
+    dump(SockProtocol::NetlinkRoute, GET_ADDRESS, &[0; 8], parse_address)
+}
+
+/// Requests a list, and parses the payload of each message in it.
+pub(crate) fn dump<T>(
+    protocol: SockProtocol,
+    kind: u16,
+    header: &[u8],
+    parse: fn(&[u8]) -> Option<T>,
+) -> io::Result<Vec<T>> {
+    let socket = socket(AddressFamily::Netlink, SockType::Raw, SockFlag::SOCK_CLOEXEC, protocol)?;
+    send(socket.as_raw_fd(), &Message::new(kind, REQUEST | DUMP, 1, header).finish(), MsgFlags::empty())?;
     let (mut found, mut buffer) = (Vec::new(), vec![0; 32 << 10]);
     loop {
         let received = recv(socket.as_raw_fd(), &mut buffer, MsgFlags::MSG_DONTWAIT)?;
         let mut bytes = buffer.get(..received).unwrap_or_default();
         while let [a, b, c, d, low, high, ..] = *bytes {
             let length = usize::try_from(u32::from_ne_bytes([a, b, c, d])).unwrap_or(usize::MAX);
-            match u16::from_ne_bytes([low, high]) {
-                DONE => return Ok(found),
-                ERROR => return Err(io::ErrorKind::InvalidData.into()),
-                _ => found.extend(bytes.get(HEADER_BYTES..length).and_then(parse_address)),
+            let payload = bytes.get(HEADER_BYTES..length).unwrap_or_default();
+            if matches!(u16::from_ne_bytes([low, high]), DONE | ERROR) {
+                // Both begin with a negative errno. A dump that fails after it has started reports that in DONE.
+                let errno = payload.first_chunk().map_or(0, |errno| i32::from_ne_bytes(*errno));
+                return if errno < 0 { Err(io::Error::from_raw_os_error(errno.saturating_neg())) } else { Ok(found) };
             }
+            found.extend(parse(payload));
             bytes = bytes.get(padded(length).max(HEADER_BYTES)..).unwrap_or_default();
         }
     }
 }
 
+/// The type and the value of each attribute.
+pub(crate) fn attributes(mut bytes: &[u8]) -> impl Iterator<Item = (u16, &[u8])> {
+    std::iter::from_fn(move || {
+        let [l0, l1, k0, k1] = *bytes.first_chunk()?;
+        let length = usize::from(u16::from_ne_bytes([l0, l1]));
+        let value = bytes.get(4..length)?;
+        bytes = bytes.get(padded(length)..).unwrap_or_default();
+        Some((u16::from_ne_bytes([k0, k1]), value))
+    })
+}
+
 fn parse_address(message: &[u8]) -> Option<(Address, bool)> {
-    let (&[_, prefix, flags, _, a, b, c, d], mut attributes) = message.split_first_chunk::<8>()?;
-    let mut bytes = None;
-    while let [l0, l1, k0, k1, ..] = *attributes {
-        let (length, kind) = (usize::from(u16::from_ne_bytes([l0, l1])), u16::from_ne_bytes([k0, k1]));
-        let value = attributes.get(4..length)?;
-        // Where both are present, ADDRESS can be the peer's.
-        if kind == LOCAL || (kind == ADDRESS && bytes.is_none()) {
-            bytes = Some(value.to_vec());
-        }
-        attributes = attributes.get(padded(length)..).unwrap_or_default();
-    }
+    let (&[_, prefix, flags, _, a, b, c, d], rest) = message.split_first_chunk::<8>()?;
+    let value = |wanted| attributes(rest).find(|(kind, _)| *kind == wanted).map(|(_, value)| value.to_vec());
+    // Where both are present, ADDRESS can be the peer's.
+    let bytes = value(LOCAL).or_else(|| value(ADDRESS));
     Some((Address { bytes: bytes?, prefix, interface: u32::from_ne_bytes([a, b, c, d]) }, flags & PERMANENT != 0))
 }
 
@@ -156,8 +172,8 @@ fn transaction(table: &str, changes: &[SetChange<'_>]) -> Vec<u8> {
 }
 
 /// From `linux/socket.h` and `linux/if_addr.h`.
-const AF_INET: u8 = 2;
-const AF_INET6: u8 = 10;
+pub(crate) const AF_INET: u8 = 2;
+pub(crate) const AF_INET6: u8 = 10;
 const ADDRESS: u16 = 1;
 const LOCAL: u16 = 2;
 const CACHE_INFO: u16 = 6;

@@ -1,7 +1,7 @@
-//! Inspects this host's network: TCP sockets, the owner of an address on the segment, and active VRRP routers.
+//! Inspects this host's network: TCP connections, the owner of an address on the segment, and active VRRP routers.
 
 use std::collections::BTreeSet;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 use std::{fs, io, thread};
 
@@ -9,73 +9,20 @@ use rustix::io::Errno;
 use rustix::net::{Shutdown, shutdown};
 use rustix::process::{Pid, PidfdFlags, PidfdGetfdFlags, pidfd_getfd, pidfd_open};
 
+use crate::sockets::{ESTABLISHED, LISTEN, Socket, sockets, sockets_on_port};
 use crate::{Error, command, procfs};
 
 /// How long VRRP advertisements are listened for: a little more than the usual interval of one second.
 const VRRP_LISTEN_TIME: Duration = Duration::from_millis(1100);
 
-/// States of a TCP socket, as the kernel's table has them.
-pub const ESTABLISHED: &str = "01";
-pub const LISTEN: &str = "0A";
-
-pub struct Socket {
-    pub local: SocketAddr,
-    pub peer: SocketAddr,
-    pub inode: String,
-    /// Consecutive retransmissions or keepalive probes without a reply.
-    pub unanswered: u32,
-}
-
-/// This host's TCP sockets in a state.
-pub fn sockets(state: &str) -> Vec<Socket> {
-    let read = |(path, v6)| parse_sockets(&fs::read_to_string(path).unwrap_or_default(), state, v6);
-    [("/proc/net/tcp", false), ("/proc/net/tcp6", true)].into_iter().flat_map(read).collect()
-}
-
-// The `procfs` crate omits the counters of retransmissions and probes.
-fn parse_sockets(table: &str, state: &str, v6: bool) -> Vec<Socket> {
-    let socket = |line: &str| {
-        let fields: Vec<_> = line.split_whitespace().collect();
-        let [_, local, peer, its_state, _, _, retransmits, _, probes, inode, ..] = fields[..] else { return None };
-        (its_state == state).then_some(())?;
-        let unanswered = u32::from_str_radix(retransmits, 16).ok()?.max(probes.parse().ok()?);
-        Some(Socket {
-            local: socket_address(local, v6)?,
-            peer: socket_address(peer, v6)?,
-            inode: inode.to_owned(),
-            unanswered,
-        })
-    };
-    table.lines().filter_map(socket).collect()
-}
-
-fn socket_address(text: &str, v6: bool) -> Option<SocketAddr> {
-    let (address, port) = text.split_once(':')?;
-    let port = u16::from_str_radix(port, 16).ok()?;
-    if !v6 {
-        return Some(SocketAddr::new(Ipv4Addr::from(u32::from_str_radix(address, 16).ok()?.swap_bytes()).into(), port));
-    }
-    let mut bytes = [0u8; 16];
-    for (word, chunk) in bytes.chunks_mut(4).enumerate() {
-        let value = u32::from_str_radix(address.get(word * 8..word * 8 + 8)?, 16).ok()?;
-        chunk.copy_from_slice(&value.to_le_bytes());
-    }
-    let v6 = Ipv6Addr::from(bytes);
-    Some(SocketAddr::new(v6.to_ipv4_mapped().map_or(v6.into(), IpAddr::from), port))
-}
-
 /// Whether anything on this host accepts connections to a TCP port.
 pub fn is_listening(port: u16) -> bool {
-    has_local_port(&sockets(LISTEN), &[port])
+    !sockets_on_port(LISTEN, port).is_empty()
 }
 
 /// Whether one of these local TCP ports has an established connection.
 pub fn has_connections(ports: &[u16]) -> bool {
-    has_local_port(&sockets(ESTABLISHED), ports)
-}
-
-fn has_local_port(sockets: &[Socket], ports: &[u16]) -> bool {
-    sockets.iter().any(|socket| ports.contains(&socket.local.port()))
+    ports.iter().any(|port| !sockets_on_port(ESTABLISHED, *port).is_empty())
 }
 
 pub struct ArpEntry {
@@ -214,16 +161,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn has_local_port_matches_only_local_ports_of_established_sockets() {
-        let table = "  sl  local_address rem_address   st\n \
-                     0: 0B00580A:1F90 00000000:0000 0A 0:0 0:0 0 0 0 1\n \
-                     1: 0B00580A:A000 0C00580A:1F90 01 0:0 0:0 0 0 0 2\n \
-                     2: 0B00580A:1F91 0C00580A:A001 01 0:0 0:0 0 0 0 3\n";
-        let established = parse_sockets(table, ESTABLISHED, false);
-        assert!(!has_local_port(&established, &[8080]) && has_local_port(&established, &[8080, 8081]));
-    }
-
-    #[test]
     fn an_unresolved_arp_entry_has_no_mac_address() {
         let table = "\
 IP address       HW type     Flags       HW address            Mask     Device
@@ -232,15 +169,5 @@ IP address       HW type     Flags       HW address            Mask     Device
         let entries: Vec<_> = parse_arp_table(table).into_iter().map(|entry| (entry.address, entry.mac)).collect();
         let resolved = (IpAddr::from([10, 0, 0, 12]), Some("02:00:00:00:00:12".to_owned()));
         assert_eq!(entries, [resolved, (IpAddr::from([10, 0, 0, 13]), None)]);
-    }
-
-    #[test]
-    fn proc_net_addresses_are_parsed() {
-        assert_eq!(socket_address("0100007F:0CEA", false), Some(SocketAddr::new(Ipv4Addr::LOCALHOST.into(), 3306)));
-        assert_eq!(
-            socket_address("00000000000000000000000001000000:0050", true),
-            Some(SocketAddr::new(Ipv6Addr::LOCALHOST.into(), 80))
-        );
-        assert_eq!(socket_address("rubbish", false), None);
     }
 }

@@ -8,7 +8,7 @@ use host_database::mariadb::foreign_servers;
 use host_system::addresses::interfaces;
 use host_system::kernel::memory_mib;
 use host_system::store::Store;
-use host_system::{Error, clock, journal, lock, network, procfs, progress};
+use host_system::{Error, clock, journal, lock, procfs, progress, sockets};
 use wire::facts::ListeningSocket;
 use wire::{FactQuery, Facts, PROTOCOL};
 
@@ -89,8 +89,8 @@ fn disk_free_mib(path: &str) -> u64 {
 }
 
 fn listening() -> Vec<ListeningSocket> {
-    let (sockets, owners) = (network::sockets(network::LISTEN), socket_owners());
-    let listening = |socket: network::Socket| {
+    let (sockets, owners) = (sockets::sockets(sockets::LISTEN), socket_owners());
+    let listening = |socket: sockets::Socket| {
         let (process, unit) = owners.get(&socket.inode).cloned().unwrap_or_default();
         ListeningSocket { address: socket.local.ip(), port: socket.local.port(), process, unit }
     };

@@ -11,6 +11,7 @@ use host_database::galera;
 use host_database::mariadb::{external, settings, sql};
 use host_database::replication::managed_unit;
 use host_storage::glusterfs;
+use host_system::probes::unit::query_and_cache;
 use host_system::resources::{
     account, backup_credentials, block, certificate, command, container_image, file, kernel, package, program, selinux,
     unit, upload,
@@ -98,7 +99,7 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
     // One systemd query covers all units, and runs while the other resources are compared.
     let units = OnceLock::new();
     let compare = |resource: &Resource| match resource {
-        Resource::Unit { name, enabled, active } => match units.get_or_init(|| systemd::units(&names)).get(name) {
+        Resource::Unit { name, enabled, active } => match units.get_or_init(|| query_and_cache(&names)).get(name) {
             Some(unit) => unit::compare(store, name, unit, *enabled, *active).unwrap_or_else(unknown),
             None => observe(resource, store),
         },

@@ -11,7 +11,8 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use components::server::{AGENT_ACCOUNT, DRAIN_CHECK_PATH, PORT};
-use host_system::network::{self, ESTABLISHED, Socket};
+use host_system::network;
+use host_system::sockets::Socket;
 use host_system::{Error, clock, json_file, pause, processes, store};
 use retry::Retry;
 use serde::{Deserialize, Serialize};
@@ -60,7 +61,7 @@ pub fn is_requested() -> bool {
 
 /// Whether any connection to the server's client port is open. Needs no privileges.
 pub fn has_clients() -> bool {
-    network::sockets(ESTABLISHED).iter().any(|socket| socket.local.port() == PORT)
+    network::has_connections(&[PORT])
 }
 
 /// Drains the server if `unit` is a Galera member's, and that member is the writer. A drain that fails does not prevent

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use failover::galera::quarantine::Condition;
-use host_system::{Error, clock, json_file, network};
+use host_system::{Error, clock, json_file, sockets};
 use serde::{Deserialize, Serialize};
 use wire::Note;
 
@@ -51,7 +51,7 @@ impl QuarantineReport {
 /// Whether the server has no working connection to another member. Galera leaves failed sockets open.
 pub fn is_disconnected() -> bool {
     let mut sockets =
-        network::sockets(network::ESTABLISHED).into_iter().filter(|socket| socket.unanswered < MAX_RETRANSMISSIONS);
+        sockets::sockets(sockets::ESTABLISHED).into_iter().filter(|socket| socket.unanswered < MAX_RETRANSMISSIONS);
     !sockets.any(|socket| socket.local.port() == GROUP_PORT || socket.peer.port() == GROUP_PORT)
 }
 

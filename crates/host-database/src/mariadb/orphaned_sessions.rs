@@ -8,7 +8,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use components::server::PORT;
 use host_system::history::record_repair;
-use host_system::network::{self, ESTABLISHED};
+use host_system::sockets::{ESTABLISHED, sockets_on_port};
 use wire::Note;
 
 use super::{Session, SessionError};
@@ -21,8 +21,8 @@ const SESSIONS_QUERY: &str =
 /// Kills the sessions whose peer no longer acknowledges packets, and records that. An idle session is detected only if
 /// the server has a short `tcp_keepalive_time`.
 pub fn close(session: &mut Session, component: &'static str) -> Result<(), SessionError> {
-    let sockets = network::sockets(ESTABLISHED).into_iter();
-    let dead = sockets.filter(|socket| socket.local.port() == PORT && socket.unanswered >= MAX_UNANSWERED);
+    let sockets = sockets_on_port(ESTABLISHED, PORT).into_iter();
+    let dead = sockets.filter(|socket| socket.unanswered >= MAX_UNANSWERED);
     let dead: Vec<_> = dead.map(|socket| socket.peer).collect();
     if dead.is_empty() {
         return Ok(());

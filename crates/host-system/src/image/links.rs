@@ -1,6 +1,7 @@
 //! Finds the targets of symbolic links in `/etc` that a unit in an image would not see.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
+use std::ffi::OsString;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
@@ -51,7 +52,13 @@ pub(crate) fn hidden_targets() -> BTreeSet<PathBuf> {
     // A network filesystem may hang, and no engine may depend on one.
     let is_remote = |kind: &str| ["fuse.", "nfs", "cifs", "ceph", "autofs"].iter().any(|start| kind.starts_with(start));
     let remote = mounts::all().into_iter().filter(|mount| is_remote(&mount.fs_type) && mount.point.parent().is_some());
-    Search { root: Path::new("/"), remote: remote.map(|mount| mount.point).collect(), found: BTreeSet::new() }.run()
+    Search {
+        root: Path::new("/"),
+        remote: remote.map(|mount| mount.point).collect(),
+        found: BTreeSet::new(),
+        followed: HashSet::new(),
+    }
+    .run()
 }
 
 /// Each target in `/usr` with its mount points in an image.
@@ -89,6 +96,7 @@ struct Search<'r> {
     root: &'r Path,
     remote: Vec<PathBuf>,
     found: BTreeSet<PathBuf>,
+    followed: HashSet<(OsString, bool)>,
 }
 
 impl Search<'_> {
@@ -118,6 +126,10 @@ impl Search<'_> {
     fn follow(&mut self, link: &Path, searched: bool) {
         let mut path = link.to_owned();
         for _ in 0..MAX_DEPTH {
+            // In a CA directory, most links point to other links.
+            if !self.followed.insert((path.clone().into_os_string(), searched)) {
+                return;
+            }
             let Ok(target) = fs::read_link(self.on_disk(&path)) else { return };
             path = normalize(&path.with_file_name("").join(target));
             if self.remote.iter().any(|mount| path.starts_with(mount)) {
@@ -193,7 +205,12 @@ mod tests {
             ("/etc/a", "/shared/a", None),
         ] {
             let root = tempfile::tempdir().unwrap();
-            let search = Search { root: root.path(), remote: vec!["/shared".into()], found: BTreeSet::new() };
+            let search = Search {
+                root: root.path(),
+                remote: vec!["/shared".into()],
+                found: BTreeSet::new(),
+                followed: HashSet::new(),
+            };
             let [link, file] = [link.into(), normalize(&Path::new("/etc").join(target))].map(|p| search.on_disk(&p));
             for path in [&link, &file] {
                 fs::create_dir_all(path.parent().unwrap()).unwrap();

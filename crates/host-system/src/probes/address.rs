@@ -4,9 +4,11 @@ use std::net::IpAddr;
 use std::path::Path;
 
 use net::probes::ProbeResult;
+use nix::net::if_::if_indextoname;
 use wire::{Note, reading};
 
 use crate::addresses::interface_of;
+use crate::netlink;
 
 /// False if the kernel cannot be queried.
 pub fn has_address(held: IpAddr) -> bool {
@@ -16,18 +18,15 @@ pub fn has_address(held: IpAddr) -> bool {
 /// Reports whether this host holds the address, and always passes. The caller that probes all hosts counts how many
 /// hold the address.
 pub fn probe_address(address: IpAddr) -> ProbeResult {
-    match nix::ifaddrs::getifaddrs() {
-        Ok(mut interfaces) => {
-            let holder = interfaces.find(|i| {
-                let Some(found) = i.address.as_ref() else { return false };
-                let v4 = found.as_sockaddr_in().map(|a| IpAddr::V4(a.ip()));
-                let v6 = found.as_sockaddr_in6().map(|a| IpAddr::V6(a.ip()));
-                v4.or(v6) == Some(address)
-            });
+    // Not getifaddrs(3): it also lists every link, of which a Kubernetes node has hundreds.
+    match netlink::addresses() {
+        Ok(addresses) => {
+            let wanted = netlink::Address::new(address, 0, 0).bytes;
+            let holder = addresses.into_iter().find(|(found, _)| found.bytes == wanted);
             let seen = ProbeResult::passed().with_reading(reading::HOLDS, reading::yes_or_no(holder.is_some()));
             let seen = seen.with_reading(reading::ADDRESS, address);
-            match holder {
-                Some(interface) => seen.with_reading("interface", interface.interface_name),
+            match holder.and_then(|(found, _)| if_indextoname(found.interface).ok()) {
+                Some(interface) => seen.with_reading("interface", interface.to_string_lossy()),
                 None => seen,
             }
         }

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use net::probes::{PROBE_TIMEOUT, ProbeResult};
-use wire::{Note, code};
+use wire::{Note, UnitFacts, code};
 
 use crate::{command, processes, systemd};
 
@@ -30,6 +30,18 @@ pub fn probe_active(unit: &str) -> ProbeResult {
         lock().insert(unit.to_owned(), (invocation_id, Instant::now()));
     }
     result
+}
+
+/// Like [`systemd::units`], and caches the active units, so that later probes need no query of their own.
+pub fn query_and_cache(units: &[&str]) -> BTreeMap<String, UnitFacts> {
+    let invocations: Vec<_> = units.iter().filter_map(|unit| Some((*unit, running_invocation(unit)?))).collect();
+    let facts = systemd::units(units);
+    for (unit, invocation_id) in invocations {
+        if facts.get(unit).is_some_and(|facts| facts.active == "active") {
+            lock().insert(unit.to_owned(), (invocation_id, Instant::now()));
+        }
+    }
+    facts
 }
 
 /// Evaluates `systemctl`'s reply. Without one, passes if the unit `kept_running`: it had processes of the same
