@@ -68,6 +68,7 @@ bench: build ## Deploying beside Ansible and pyinfra, calculating beside SCRAM, 
 	run bench/engines.py; \
 	run bench/grow.py; \
 	run bench/scale.py; \
+	run bench/idle.py; \
 	run bench/gateway.py; \
 	run bench/gateway.py --lvs; \
 	run bench/storage.py; \

@@ -17,14 +17,14 @@ class Targets(unittest.TestCase):
         return [(t.value, t.met) for t in targets(results, list(grown))]
 
     def test_the_median_of_rounds_of_the_median_of_runs_decides(self):
-        results = [deployment("pyinfra", h, n, n) for h, n in ((20, 2), (24, 3), (99, 9))]
+        results = [deployment("pyinfra", h, n, n) for h, n in ((70, 2), (80, 7.5), (99, 9))]
         results += [deployment("quorate", h, n, n + 0.2) for h, n in ((12, 0.65), (1, 0.1), (30, 5))]
         self.assertEqual(medians(results)["quorate"]["healthy"], 12)
-        self.assertEqual(self.met(results), [("0.50", True), ("0.25", True)])
+        self.assertEqual(self.met(results), [("0.15", True), ("0.10", True)])
 
     def test_just_above_is_missed(self):
-        results = [deployment("pyinfra", 20, 2), deployment("quorate", 10.2, 0.52, trips=4)]
-        self.assertEqual(self.met(results), [("0.51", False), ("0.26", False), ("4", False)])
+        results = [deployment("pyinfra", 20, 2), deployment("quorate", 3.2, 0.22, trips=4)]
+        self.assertEqual(self.met(results), [("0.16", False), ("0.11", False), ("4", False)])
 
     def test_without_the_other_tool_nothing_is_compared(self):
         self.assertEqual(self.met([deployment("quorate", 1, 1)]), [])

@@ -47,6 +47,13 @@ class Lab:
             stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, timeout=limit,
         )
 
+    def transferred_bytes(self) -> int:
+        """The traffic so far between this machine and the hosts, in both directions."""
+        address = next(iter(self.hosts.values()))
+        route = subprocess.run(["ip", "-json", "route", "get", address], capture_output=True, check=True)
+        counters = Path("/sys/class/net", json.loads(route.stdout)[0]["dev"], "statistics")
+        return sum(int((counters / name).read_text()) for name in ("rx_bytes", "tx_bytes"))
+
     def kill(self, host: str) -> None:
         """Switches a host off."""
         self._call("kill", host)

@@ -14,8 +14,8 @@ from .rounds import Bench, Deployment
 
 OURS, THEIRS = "quorate", "pyinfra"
 RESULTS = Path(__file__).resolve().parent.parent / "results"
-HEALTHY_RATIO = 0.5
-NOOP_RATIO = 0.25
+HEALTHY_RATIO = 0.15
+NOOP_RATIO = 0.1
 ROUND_TRIPS = 3
 
 
@@ -87,7 +87,12 @@ def markdown(bench: Bench) -> str:
             [f"{hosts} hosts, median of {rounds}", "bare to healthy", "changes nothing", "operator's memory"]
             + ([f"healthy / {THEIRS}", f"no-op / {THEIRS}"] if base else []),
             [
-                [tool, f"{m['healthy']:.2f} s", f"{m['noop']:.2f} s", memory(m["peakMiB"])]
+                [
+                    tool,
+                    with_range([r.healthy for r in results if r.tool == tool], "s"),
+                    with_range([r.noop for r in results if r.tool == tool], "s"),
+                    memory(m["peakMiB"]),
+                ]
                 + ([f"{m['healthy'] / base['healthy']:.2f}", f"{m['noop'] / base['noop']:.2f}"] if base else [])
                 for tool, m in tools.items()
             ],
@@ -124,6 +129,10 @@ def markdown(bench: Bench) -> str:
         lines.append(f"{os.cpu_count()} cores; load average before a lab at most {busiest:.1f}.")
     lines += [f"FAILED {failure.splitlines()[0]}" for failure in bench.failures]
     return "\n".join(lines)
+
+
+def with_range(values: list[float], unit: str) -> str:
+    return f"{median(values):.2f} {unit} ({min(values):.2f} to {max(values):.2f})"
 
 
 def memory(mib: float) -> str:

@@ -34,6 +34,8 @@ class Deployment:
     peak_kib: int = 0
     """Of the runs that change nothing."""
     deploy_peak_kib: int = 0
+    deploy_bytes: int = 0
+    noop_bytes: list[int] = field(default_factory=list)
     round_trips: dict[str, int] | None = None
     """Per host, of the last run that changes nothing."""
     load: float = 0.0
@@ -65,13 +67,17 @@ def deployment(
     load = os.getloadavg()[0]
     with fresh(kind, program, lab_name, hosts) as tool:
         run = tool.apply(logs / f"{label}-deploy.log").expect_success()
+        deploy_bytes = tool.lab.transferred_bytes()
         healthy = wait_until_healthy(tool.lab, tool.foundation())
         waited = 0.0 if healthy is None else healthy - (run.started + run.seconds)
         result = Deployment(
-            tool.name, hosts, run.seconds + waited, waited, deploy_peak_kib=run.peak_kib, load=load
+            tool.name, hosts, run.seconds + waited, waited, deploy_peak_kib=run.peak_kib, deploy_bytes=deploy_bytes,
+            load=load,
         )
         for number in range(1, noops + 1):
+            bytes_before = tool.lab.transferred_bytes()
             again = unchanged(tool, logs / f"{label}-noop-{number}.log")
+            result.noop_bytes.append(tool.lab.transferred_bytes() - bytes_before)
             result.noops.append(again.seconds)
             result.peak_kib = max(result.peak_kib, again.peak_kib)
             if isinstance(tool, Quorate):
