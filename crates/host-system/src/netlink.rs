@@ -123,22 +123,18 @@ pub(crate) fn dump<T>(
     }
 }
 
-/// The type and the value of each attribute.
-pub(crate) fn attributes(mut bytes: &[u8]) -> impl Iterator<Item = (u16, &[u8])> {
-    std::iter::from_fn(move || {
-        let [l0, l1, k0, k1] = *bytes.first_chunk()?;
-        let length = usize::from(u16::from_ne_bytes([l0, l1]));
-        let value = bytes.get(4..length)?;
-        bytes = bytes.get(padded(length)..).unwrap_or_default();
-        Some((u16::from_ne_bytes([k0, k1]), value))
-    })
-}
-
 fn parse_address(message: &[u8]) -> Option<(Address, bool)> {
-    let (&[_, prefix, flags, _, a, b, c, d], rest) = message.split_first_chunk::<8>()?;
-    let value = |wanted| attributes(rest).find(|(kind, _)| *kind == wanted).map(|(_, value)| value.to_vec());
-    // Where both are present, ADDRESS can be the peer's.
-    let bytes = value(LOCAL).or_else(|| value(ADDRESS));
+    let (&[_, prefix, flags, _, a, b, c, d], mut attributes) = message.split_first_chunk::<8>()?;
+    let mut bytes = None;
+    while let [l0, l1, k0, k1, ..] = *attributes {
+        let (length, kind) = (usize::from(u16::from_ne_bytes([l0, l1])), u16::from_ne_bytes([k0, k1]));
+        let value = attributes.get(4..length)?;
+        // Where both are present, ADDRESS can be the peer's.
+        if kind == LOCAL || (kind == ADDRESS && bytes.is_none()) {
+            bytes = Some(value.to_vec());
+        }
+        attributes = attributes.get(padded(length)..).unwrap_or_default();
+    }
     Some((Address { bytes: bytes?, prefix, interface: u32::from_ne_bytes([a, b, c, d]) }, flags & PERMANENT != 0))
 }
 

@@ -3,16 +3,16 @@
 //! The kernel filters them through sock_diag(7). `/proc/net/tcp` formats every socket, including those in TIME_WAIT,
 //! so it is only the fallback for a kernel or a sandbox without sock_diag.
 
-use std::fs;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::{fs, io};
 
 use nix::sys::socket::SockProtocol;
 
 use crate::netlink::{self, AF_INET, AF_INET6};
 
-/// From `linux/sock_diag.h`, `linux/inet_diag.h` and `linux/in.h`.
+/// From `linux/sock_diag.h` and `linux/in.h`.
 const SOCK_DIAG_BY_FAMILY: u16 = 20;
-const INET_DIAG_INFO: u8 = 2;
 const IPPROTO_TCP: u8 = 6;
 /// The sizes of `inet_diag_req_v2` and `inet_diag_msg`.
 const REQUEST_BYTES: usize = 56;
@@ -45,20 +45,36 @@ pub fn sockets_on_port(state: TcpState, port: u16) -> Vec<Socket> {
 }
 
 fn list(state: TcpState, port: Option<u16>) -> Vec<Socket> {
-    let of_family = |family| query_kernel(family, state, port).unwrap_or_else(|_| read_proc(family, state));
+    // Without the kernel module, each query would start modprobe.
+    static IS_UNSUPPORTED: AtomicBool = AtomicBool::new(false);
+    let of_family = |family| {
+        if !IS_UNSUPPORTED.load(Ordering::Relaxed) {
+            match query_kernel(family, state, port) {
+                Ok(sockets) => return sockets,
+                Err(error) => IS_UNSUPPORTED.store(error.kind() == io::ErrorKind::NotFound, Ordering::Relaxed),
+            }
+        }
+        read_proc(family, state)
+    };
     let sockets = [AF_INET, AF_INET6].into_iter().flat_map(of_family);
     sockets.filter(|socket| port.is_none_or(|port| socket.local.port() == port)).collect()
 }
 
-fn query_kernel(family: u8, state: TcpState, port: Option<u16>) -> std::io::Result<Vec<Socket>> {
-    let header = [family, IPPROTO_TCP, 1 << (INET_DIAG_INFO - 1), 0];
-    let mut request = [&header[..], &(1_u32 << state.0).to_ne_bytes(), &port.unwrap_or(0).to_be_bytes()].concat();
+fn query_kernel(family: u8, state: TcpState, port: Option<u16>) -> io::Result<Vec<Socket>> {
+    netlink::dump(SockProtocol::NetlinkSockDiag, SOCK_DIAG_BY_FAMILY, &request(family, state, port), parse_reply)
+}
+
+/// Requests no extension. For `tcp_info`, the kernel would wait for each socket's lock, which a process can hold while
+/// its disk hangs.
+fn request(family: u8, state: TcpState, port: Option<u16>) -> Vec<u8> {
+    let (states, port) = ((1_u32 << state.0).to_ne_bytes(), port.unwrap_or(0).to_be_bytes());
+    let mut request = [&[family, IPPROTO_TCP, 0, 0][..], &states, &port].concat();
     request.resize(REQUEST_BYTES, 0);
-    netlink::dump(SockProtocol::NetlinkSockDiag, SOCK_DIAG_BY_FAMILY, &request, parse_reply)
+    request
 }
 
 fn parse_reply(message: &[u8]) -> Option<Socket> {
-    let (reply, attributes) = message.split_first_chunk::<REPLY_BYTES>()?;
+    let reply = message.first_chunk::<REPLY_BYTES>()?;
     let address = |port_at: usize, address_at: usize| {
         let bytes = reply.get(address_at..)?;
         let address = match reply[0] {
@@ -67,16 +83,12 @@ fn parse_reply(message: &[u8]) -> Option<Socket> {
         };
         Some(SocketAddr::new(address, u16::from_be_bytes(*reply.get(port_at..)?.first_chunk()?)))
     };
-    // `tcpi_retransmits` and `tcpi_probes` in `tcp_info`.
-    let unanswered = match netlink::attributes(attributes).find(|(kind, _)| *kind == u16::from(INET_DIAG_INFO)) {
-        Some((_, [_, _, retransmits, probes, ..])) => *retransmits.max(probes),
-        _ => 0,
-    };
     Some(Socket {
         local: address(4, 8)?,
         peer: address(6, 24)?,
         inode: u32::from_ne_bytes(*reply.last_chunk()?).to_string(),
-        unanswered: unanswered.into(),
+        // `idiag_retrans` counts retransmissions or probes, depending on the running timer.
+        unanswered: reply[3].into(),
     })
 }
 
@@ -140,13 +152,12 @@ mod tests {
     }
 
     #[test]
-    fn a_reply_has_the_larger_counter_and_no_ipv4_mapped_address() {
+    fn a_reply_is_parsed_with_its_ipv4_mapped_address() {
         let mapped = Ipv4Addr::new(10, 0, 0, 1).to_ipv6_mapped().octets();
         let peer: Ipv6Addr = "fd00::2".parse().unwrap();
-        let mut reply = [&[AF_INET6, 1, 0, 0, 0x0c, 0xea, 0xa0, 0x01][..], &mapped, &peer.octets()].concat();
+        let mut reply = [&[AF_INET6, 1, 1, 5, 0x0c, 0xea, 0xa0, 0x01][..], &mapped, &peer.octets()].concat();
         reply.resize(REPLY_BYTES - 4, 0);
         reply.extend(77_u32.to_ne_bytes());
-        reply.extend([8_u16.to_ne_bytes(), u16::from(INET_DIAG_INFO).to_ne_bytes(), [1, 0], [2, 5]].concat());
         let expected = Socket {
             local: "10.0.0.1:3306".parse().unwrap(),
             peer: "[fd00::2]:40961".parse().unwrap(),
@@ -161,6 +172,16 @@ mod tests {
     #[test]
     fn a_rejected_query_is_an_error() {
         assert!(query_kernel(u8::MAX, LISTEN, None).is_err());
+        // An unknown protocol fails after the dump has started, as a missing `tcp_diag` module does.
+        let mut unknown = request(AF_INET, LISTEN, None);
+        unknown[1] = 253;
+        assert!(netlink::dump(SockProtocol::NetlinkSockDiag, SOCK_DIAG_BY_FAMILY, &unknown, parse_reply).is_err());
+    }
+
+    #[test]
+    fn a_request_selects_a_state_and_a_port_without_extensions() {
+        let expected = [&[AF_INET, 6, 0, 0][..], &0x400_u32.to_ne_bytes(), &[0x0c, 0xea], &[0; 46]].concat();
+        assert_eq!(request(AF_INET, LISTEN, Some(3306)), expected);
     }
 
     #[test]

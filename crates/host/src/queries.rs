@@ -21,9 +21,7 @@ pub fn answer_all(queries: &[FactQuery]) -> BTreeMap<String, Fact> {
 
 fn answer(query: &FactQuery) -> Fact {
     match query {
-        FactQuery::Unit(name) => {
-            Fact::Unit(systemd::units(&[name]).remove(name).unwrap_or_else(|| systemd::unit(name)))
-        }
+        FactQuery::Unit(name) => Fact::Unit(systemd::unit(name)),
         FactQuery::File(path) => Fact::File(fs::read_to_string(path).ok()),
         FactQuery::Exists(path) => Fact::Exists(fs::exists(path).unwrap_or(false)),
         FactQuery::Directory(path) => Fact::Directory(wire::DirectoryFacts {

@@ -14,7 +14,11 @@ use crate::{command, processes, systemd};
 /// `systemctl` in every probe round. A unit that stops loses its processes, and is queried again immediately.
 const CACHE_TTL: Duration = Duration::from_secs(30);
 
-/// Units that passed the probe, with the invocation ID and the time.
+/// The same for a comparison's result. It only has to last until the probes of a run without changes, and must not hide
+/// a stopping unit from the guard.
+const COMPARISON_TTL: Duration = Duration::from_secs(1);
+
+/// Active units, with the invocation ID and the time at which the entry expires.
 static ACTIVE: Mutex<BTreeMap<String, (String, Instant)>> = Mutex::new(BTreeMap::new());
 
 pub fn probe_active(unit: &str) -> ProbeResult {
@@ -27,7 +31,7 @@ pub fn probe_active(unit: &str) -> ProbeResult {
         assess_state(unit, active_state(unit), || invocation_id.is_some() && running_invocation(unit) == invocation_id);
     // Also after a timeout: starting `systemctl` in every round would keep a busy host busy.
     if let Some(invocation_id) = invocation_id.filter(|_| result.ok) {
-        lock().insert(unit.to_owned(), (invocation_id, Instant::now()));
+        lock().insert(unit.to_owned(), (invocation_id, Instant::now() + CACHE_TTL));
     }
     result
 }
@@ -38,7 +42,7 @@ pub fn query_and_cache(units: &[&str]) -> BTreeMap<String, UnitFacts> {
     let facts = systemd::units(units);
     for (unit, invocation_id) in invocations {
         if facts.get(unit).is_some_and(|facts| facts.active == "active") {
-            lock().insert(unit.to_owned(), (invocation_id, Instant::now()));
+            lock().insert(unit.to_owned(), (invocation_id, Instant::now() + COMPARISON_TTL));
         }
     }
     facts
@@ -83,7 +87,7 @@ fn running_invocation(unit: &str) -> Option<String> {
 fn is_cached(unit: &str, invocation_id: Option<&str>) -> bool {
     lock()
         .get(unit)
-        .is_some_and(|(cached_id, at)| invocation_id == Some(cached_id.as_str()) && at.elapsed() < CACHE_TTL)
+        .is_some_and(|(cached_id, expires)| invocation_id == Some(cached_id.as_str()) && Instant::now() < *expires)
 }
 
 fn lock() -> std::sync::MutexGuard<'static, BTreeMap<String, (String, Instant)>> {
@@ -117,15 +121,13 @@ mod tests {
 
     #[test]
     fn a_cached_unit_state_is_invalid_after_a_restart_or_the_ttl() {
-        lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), Instant::now()));
+        lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), Instant::now() + CACHE_TTL));
         assert!(is_cached("kept.service", Some("0a1b")));
         // Restarted, ended, or another unit.
         assert!(!is_cached("kept.service", Some("77")));
         assert!(!is_cached("kept.service", None));
         assert!(!is_cached("other.service", Some("0a1b")));
-        if let Some(long_ago) = Instant::now().checked_sub(CACHE_TTL) {
-            lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), long_ago));
-            assert!(!is_cached("kept.service", Some("0a1b")));
-        }
+        lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), Instant::now()));
+        assert!(!is_cached("kept.service", Some("0a1b")));
     }
 }
