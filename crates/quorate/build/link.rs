@@ -9,6 +9,8 @@ use std::{env, fs, io};
 
 /// The libraries that Rust's standard library links on Linux with glibc, apart from `libgcc_s`.
 const LIBRARIES: [&str; 6] = ["c", "m", "rt", "util", "pthread", "dl"];
+/// Merges identical functions, and packs the relocations, which every process reads at startup.
+const SIZE_OPTIONS: [&str; 2] = ["-Wl,--icf=all", "-Wl,-z,pack-relative-relocs"];
 
 pub fn configure_static() -> io::Result<()> {
     let variable = |name: &str| env::var(name).unwrap_or_default();
@@ -38,6 +40,34 @@ pub fn configure_static() -> io::Result<()> {
     println!("cargo:rustc-link-search=native={}", directory.display());
     println!("cargo:rustc-link-arg-bins=-static-pie");
     Ok(())
+}
+
+/// Adds those [`SIZE_OPTIONS`] with which a static test program links and runs. GNU ld rejects the first, and glibc
+/// before 2.36 crashes with the second.
+pub fn reduce_size() -> io::Result<()> {
+    let variable = |name: &str| env::var(name).unwrap_or_default();
+    let is_native_linux = variable("CARGO_CFG_TARGET_OS") == "linux" && variable("HOST") == variable("TARGET");
+    // Another linker would not be the one that is tested.
+    let is_customized = env::var_os("RUSTC_LINKER").is_some() || variable("CARGO_ENCODED_RUSTFLAGS").contains("link");
+    if !is_native_linux || is_customized || variable("PROFILE") != "release" {
+        return Ok(());
+    }
+    let source = PathBuf::from(variable("OUT_DIR")).join("link_test.rs");
+    fs::write(&source, "fn main() {}")?;
+    for option in SIZE_OPTIONS.into_iter().filter(|option| runs_with(&source, option)) {
+        println!("cargo:rustc-link-arg-bins={option}");
+    }
+    Ok(())
+}
+
+#[allow(clippy::disallowed_methods)] // runs the compiler on the build machine
+fn runs_with(source: &Path, option: &str) -> bool {
+    let succeeds = |command: &mut Command| command.output().is_ok_and(|output| output.status.success());
+    let program = source.with_extension("");
+    let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_default());
+    rustc.args(["-Ctarget-feature=+crt-static", &format!("-Clink-arg={option}"), "-o"]).args([&program, source]);
+    // A crash may leave a core dump in the working directory.
+    succeeds(&mut rustc) && succeeds(Command::new(program).current_dir(source.with_file_name("")))
 }
 
 /// `cc -print-file-name` prints an absolute path only if it finds the library.
