@@ -22,55 +22,66 @@ fn end_marker(marker: &str) -> String {
     format!("# quorate {marker}: end.")
 }
 
-/// The file without the block, and the block's content if there is one. `None` if the block has no end marker, because
-/// the owner of the following lines is then unknown.
-fn split(text: &str, marker: &str) -> Option<(String, Option<String>)> {
-    let (mut rest, mut block, mut inside) = (String::new(), None::<String>, false);
-    for line in text.split_inclusive('\n') {
-        match line.trim_end() {
-            l if inside && l == begin_marker(marker) => return None,
-            l if l == begin_marker(marker) => {
-                inside = true;
-                block.get_or_insert_default();
-            }
-            l if inside && l == end_marker(marker) => inside = false,
-            _ if inside => block.get_or_insert_default().push_str(line),
-            _ => rest.push_str(line),
+/// The file without the block, and the block's content if it has both markers. Other lines may be in any encoding.
+///
+/// A block that has lost a marker is removed only if it still matches `expected`. Otherwise, a missing end marker gives
+/// `None`, because the owner of the following lines is unknown.
+fn split(text: &[u8], marker: &str, expected: Option<&str>) -> Option<(Vec<u8>, Option<Vec<u8>>)> {
+    let (begin, end) = (begin_marker(marker), end_marker(marker));
+    let (mut rest, mut block, mut open) = (Vec::new(), None::<Vec<u8>>, None::<Vec<u8>>);
+    for line in text.split_inclusive(|byte| *byte == b'\n') {
+        let [is_begin, is_end] = [&begin, &end].map(|marker| line.trim_ascii_end() == marker.as_bytes());
+        match &mut open {
+            Some(_) if is_begin => return None,
+            Some(_) if is_end => block.get_or_insert_default().extend(open.take()?),
+            Some(lines) => lines.extend(line),
+            None if is_begin => open = Some(Vec::new()),
+            None => match expected.filter(|content| is_end && rest.ends_with(content.as_bytes())) {
+                Some(content) => rest.truncate(rest.len() - content.len()),
+                None => rest.extend(line),
+            },
         }
     }
-    (!inside).then_some((rest, block))
+    match open {
+        None => Some((rest, block)),
+        Some(lines) => format!("{}{end}", expected?).as_bytes().starts_with(&lines).then_some((rest, None)),
+    }
 }
 
-fn append_block(rest: &str, marker: &str, content: &str) -> String {
-    let gap = if rest.is_empty() || rest.ends_with('\n') { "" } else { "\n" };
-    format!("{rest}{gap}{}\n{content}{}\n", begin_marker(marker), end_marker(marker))
+fn append_block(rest: &[u8], marker: &str, content: &str) -> Vec<u8> {
+    let gap = if rest.is_empty() || rest.ends_with(b"\n") { "" } else { "\n" };
+    [rest, format!("{gap}{}\n{content}{}\n", begin_marker(marker), end_marker(marker)).as_bytes()].concat()
 }
 
-fn text_of(path: &Path) -> Result<String, Error> {
-    match fs::read_to_string(path) {
-        Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
+fn bytes_of(path: &Path) -> Result<Vec<u8>, Error> {
+    match fs::read(path) {
+        Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(Vec::new()),
         read => read.map_err(Error::file("cannot read", path)),
     }
 }
 
-fn read(path: &Path, marker: &str) -> Result<(String, Option<String>), Error> {
-    split(&text_of(path)?, marker).ok_or_else(|| Error::Noted(Note::block_without_end(path, &end_marker(marker))))
+fn read(path: &Path, marker: &str, expected: Option<&str>) -> Result<(Vec<u8>, Option<Vec<u8>>), Error> {
+    let without_end = || Error::Noted(Note::block_without_end(path, &end_marker(marker)));
+    split(&bytes_of(path)?, marker, expected).ok_or_else(without_end)
 }
 
 pub fn observe(path: &Path, marker: &str, content: &str) -> Result<Difference, Error> {
-    let Some((_, block)) = split(&text_of(path)?, marker) else {
+    let Some((_, block)) = split(&bytes_of(path)?, marker, Some(content)) else {
         return Ok(from_changes(vec![change(Change::BLOCK_END, "", end_marker(marker))]));
     };
     Ok(match block {
         None => Difference::Missing,
-        Some(block) if block == content => Difference::None,
-        Some(block) => from_changes(vec![change("content", block, content)]),
+        Some(block) if block == content.as_bytes() => Difference::None,
+        // A carriage return would be invisible in the diff.
+        Some(block) => {
+            from_changes(vec![change("content", String::from_utf8_lossy(&block).replace('\r', "\\r"), content)])
+        }
     })
 }
 
 /// The content of the block, if the file has a complete one.
 pub fn content(path: &Path, marker: &str) -> Option<String> {
-    read(path, marker).ok()?.1
+    String::from_utf8(read(path, marker, None).ok()?.1?).ok()
 }
 
 /// Whether the file has the block with exactly this content.
@@ -86,12 +97,13 @@ pub fn apply(store: &Store, cluster: &str, path: &Path, marker: &str, content: &
 /// Writes the block without a manifest entry, for callers that keep their own record.
 pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
     let _lock = lock_directory(path);
-    write(path, &rendered(path, marker, content)?)
+    write(path, &append_block(&read(path, marker, Some(content))?.0, marker, content))
 }
 
-/// Returns the text that [`put`] would write.
+/// Returns the text that [`put`] would write, with invalid UTF-8 replaced.
 pub(crate) fn rendered(path: &Path, marker: &str, content: &str) -> Result<String, Error> {
-    Ok(append_block(&read(path, marker)?.0, marker, content))
+    let bytes = append_block(&read(path, marker, Some(content))?.0, marker, content);
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Locks the file's directory, because blocks of one file are written in parallel and each write replaces the file. Any
@@ -106,16 +118,16 @@ fn lock_directory(path: &Path) -> Option<fs::File> {
 /// Removes the block, and leaves the rest of the file unchanged.
 pub fn remove(path: &Path, marker: &str) -> Result<(), Error> {
     let _lock = lock_directory(path);
-    let (rest, block) = read(path, marker)?;
+    let (rest, block) = read(path, marker, None)?;
     if block.is_some() { write(path, &rest) } else { Ok(()) }
 }
 
-fn write(path: &Path, text: &str) -> Result<(), Error> {
+fn write(path: &Path, bytes: &[u8]) -> Result<(), Error> {
     let (owner, group, mode) = fs::metadata(path).map_or(("root".to_owned(), "root".to_owned(), 0o644), |m| {
         let (owner, group) = super::owner_of(&m);
         (owner, group, m.mode() & 0o7777)
     });
-    store::replace_with(path, text.as_bytes(), mode, |file| super::set_owner(file, &owner, &group))
+    store::replace_with(path, bytes, mode, |file| super::set_owner(file, &owner, &group))
 }
 
 #[cfg(test)]
@@ -123,20 +135,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_outside_the_block_are_preserved() {
-        let foreign = "127.0.0.1 localhost\n";
+    fn lines_outside_the_block_are_preserved_in_any_encoding() {
+        let foreign = b"127.0.0.1 localhost # \xd6\xd0\xce\xc4\n";
         let text = append_block(foreign, "demo", "10.0.0.1 a\n");
-        assert_eq!(split(&text, "demo").unwrap(), (foreign.to_owned(), Some("10.0.0.1 a\n".to_owned())));
-        let updated = append_block(&split(&text, "demo").unwrap().0, "demo", "10.0.0.2 b\n");
-        assert_eq!(split(&updated, "demo").unwrap().1.unwrap(), "10.0.0.2 b\n");
-        assert_eq!(split(&updated, "other").unwrap(), (updated.clone(), None));
+        assert_eq!(split(&text, "demo", None).unwrap(), (foreign.to_vec(), Some(b"10.0.0.1 a\n".to_vec())));
+        let updated = append_block(&split(&text, "demo", None).unwrap().0, "demo", "10.0.0.2 b\n");
+        assert_eq!(split(&updated, "demo", None).unwrap().1.unwrap(), b"10.0.0.2 b\n");
+        assert_eq!(split(&updated, "other", None).unwrap(), (updated.clone(), None));
     }
 
     #[test]
     fn a_block_without_an_end_marker_is_rejected() {
-        let unterminated = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin_marker("demo"));
-        assert_eq!(split(&unterminated, "demo"), None);
-        assert_eq!(split(&append_block(&unterminated, "demo", "10.0.0.1 a\n"), "demo"), None);
+        let unterminated = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin_marker("demo")).into_bytes();
+        assert_eq!(split(&unterminated, "demo", Some("10.0.0.1 a\n")), None);
+        assert_eq!(split(&append_block(&unterminated, "demo", "10.0.0.1 a\n"), "demo", Some("10.0.0.1 a\n")), None);
+    }
+
+    #[test]
+    fn a_damaged_block_with_only_the_expected_lines_is_repaired() {
+        let (directory, content) = (tempfile::tempdir().unwrap(), "10.0.0.1 a\n10.0.0.2 b\n");
+        let path = directory.path().join("hosts");
+        let intact = String::from_utf8(append_block(b"::1 localhost\n", "demo", content)).unwrap();
+        let without_begin = intact.replace(&format!("{}\n", begin_marker("demo")), "");
+        for damaged in [&intact[..intact.len() - 5], &intact[..intact.len() - 28], &without_begin] {
+            fs::write(&path, damaged).unwrap();
+            assert_eq!(observe(&path, "demo", content).unwrap(), Difference::Missing, "{damaged}");
+            put(&path, "demo", content).unwrap();
+            assert_eq!(fs::read_to_string(&path).unwrap(), intact);
+        }
+        fs::write(&path, intact.replace("a\n", "a\r\n")).unwrap();
+        let shown = change("content", "10.0.0.1 a\\r\n10.0.0.2 b\n", content);
+        assert_eq!(observe(&path, "demo", content).unwrap(), Difference::Differs(vec![shown]));
     }
 
     #[test]
@@ -155,6 +184,6 @@ mod tests {
 
     #[test]
     fn a_missing_trailing_newline_is_added_before_the_block() {
-        assert!(append_block("a", "m", "b\n").starts_with("a\n# quorate m: begin"));
+        assert!(append_block(b"a", "m", "b\n").starts_with(b"a\n# quorate m: begin"));
     }
 }

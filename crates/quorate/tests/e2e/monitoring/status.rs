@@ -66,15 +66,16 @@ fn wrong_name_resolution_is_reported(demo: &Demo) {
         scrape(demo).iter().filter(|text| text.contains(missing)).count() == 1
     });
     demo.sh("node2", "sed -i 1d /etc/hosts");
-    demo.sh("node1", "sed -i '/quorate demo: end/d' /etc/hosts");
+    demo.sh("node1", "sed -i 's/^# quorate demo: end.*/192.0.2.8 own/' /etc/hosts");
     let refused = demo.apply().expect(1).stderr;
     assert!(
         refused.contains("node1: ") && refused.says(msg!("note-block-without-end", line = "# quorate demo: end.")),
         "{refused}"
     );
     demo.sh("node3", "! grep -q quorate /etc/hosts");
-    demo.sh("node1", "echo '# quorate demo: end.' >> /etc/hosts");
+    demo.sh("node1", r"sed -i '$i # quorate demo: end.' /etc/hosts; printf '# \326\320\n' >> /etc/hosts");
     demo.apply().expect(0);
+    demo.sh("node1", "grep -qa '192.0.2.8 own' /etc/hosts");
 }
 
 /// Runs a command on this machine.
