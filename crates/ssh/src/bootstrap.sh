@@ -19,17 +19,23 @@ case $(stat -c "%u:%a:%F:%s:%Y" "$dir" "$program" 2>/dev/null) in
 0:755:regular file:$size:@MTIME@") state=have ;;
 esac
 uid=$(id -u)
-# Run it, because a broken installation must not prevent the upload.
+# Decompress a sample, because a broken installation must not prevent the upload.
 zstd=
-[ $state = have ] || ! zstd --version < /dev/null > /dev/null 2>&1 || zstd=zstd
+if [ $state = need ] && [ "$(printf "\050\265\057\375\040\002\021\000\000ok" | zstd -dc 2> /dev/null | tr -d "\000")" = ok ]; then
+zstd=zstd
+fi
 # The line begins with a line end, because a talkative shell profile may have left one open.
 printf "\nquorate-ready %s %s %s %s\n" "$uid" "$machine" "$state" "$zstd"
 [ "$uid" = 0 ] && [ -n "$sha256" ] || exit 1
 if [ $state = need ]; then
 read -r how count || exit 1
 mkdir -p "$dir" && chown 0:0 "$dir" && chmod 755 "$dir" || fail directory
+# A crash of the host leaves a partial upload.
+find "$dir" -name ".upload.*" -mmin +60 -exec rm -f {} + 2> /dev/null
 tmp=$(mktemp "$dir/.upload.XXXXXXXX") || fail directory
 trap "rm -f $tmp" EXIT
+# A signal would end the shell without running that trap.
+trap "exit 1" HUP INT PIPE TERM
 case $how in
 gzip | zstd) head -c "$count" | "$how" -dc > "$tmp" || fail write ;;
 *) head -c "$count" > "$tmp" || fail write ;;

@@ -246,11 +246,37 @@ async fn the_upload_uses_zstd_only_if_it_works_on_the_host() {
     assert!(pipe.uploaded_bytes().is_some_and(|bytes| bytes < 5000), "{:?}", pipe.uploaded_bytes());
     assert_echoes(&mut pipe, 100).await;
 
-    let mut exec = session.exec("mount --bind /bin/false $(command -v zstd)").await.unwrap();
+    let mut exec = session.exec("mount --bind /bin/true $(command -v zstd)").await.unwrap();
     assert_eq!(exec.wait().await, Exit::Status(0));
     let mut pipe = start_helper(&session, &server, &padded(b'b')).await;
     assert!(pipe.uploaded_bytes().is_some_and(|bytes| bytes > 5000), "{:?}", pipe.uploaded_bytes());
     assert_echoes(&mut pipe, 100).await;
+}
+
+#[tokio::test]
+async fn an_interrupted_upload_leaves_no_file() {
+    let server = Server::start();
+    let directory = PathBuf::from(server.helper_dir());
+    fs::create_dir_all(&directory).unwrap();
+    let left_by_crash = directory.join(".upload.old");
+    fs::File::create(&left_by_crash).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+    let file_count = || fs::read_dir(&directory).unwrap().count();
+
+    let session = server.connector().connect(&server.root_target()).await.unwrap();
+    let retry = Retry::new(Duration::from_secs(60), Duration::from_millis(1));
+    let has_started = async {
+        while left_by_crash.exists() || file_count() == 0 {
+            assert!(retry.pause_async().await, "the upload does not start");
+        }
+    };
+    let (binary, helper_dir) = (large_helper(64, 3), server.helper_dir());
+    tokio::select! {
+        _ = session.start_helper(&binary, &helper_dir) => panic!("the upload has already ended"),
+        () = has_started => session.close().await,
+    }
+    while file_count() > 0 {
+        assert!(retry.pause_async().await, "the partial upload remains");
+    }
 }
 
 #[tokio::test]
