@@ -67,19 +67,25 @@ pub fn flush_test_block(directory: &Path) -> io::Result<()> {
 /// The shortest of several flushes in the directory, or in its nearest existing ancestor. Other I/O only ever adds
 /// time, so the minimum is the most repeatable figure.
 pub fn flush_time(directory: &Path) -> Option<Duration> {
-    const SAMPLES: usize = 16;
     let directory = directory.ancestors().find(|path| path.is_dir())?.to_owned();
-    let (deadline, (sender, samples)) = (Instant::now() + Duration::from_secs(1), mpsc::channel());
+    shortest_time(Duration::from_secs(1), move || flush_test_block(&directory))
+}
+
+/// Returns `limit` if the first flush takes longer, and `None` if it fails.
+fn shortest_time(limit: Duration, flush: impl Fn() -> io::Result<()> + Send + 'static) -> Option<Duration> {
+    const SAMPLES: usize = 16;
+    let (deadline, (sender, samples)) = (Instant::now() + limit, mpsc::channel());
     // A hung disk must not delay the host's other facts.
     thread::spawn(move || {
         for _ in 0..SAMPLES {
             let started = Instant::now();
-            if flush_test_block(&directory).is_err() || sender.send(started.elapsed()).is_err() {
+            if flush().is_err() || sender.send(started.elapsed()).is_err() {
                 return;
             }
         }
     });
-    iter::from_fn(|| samples.recv_timeout(deadline.saturating_duration_since(Instant::now())).ok()).min()
+    let next = || samples.recv_timeout(deadline.saturating_duration_since(Instant::now())).ok();
+    iter::from_fn(next).min().or_else(|| (samples.try_recv() != Err(mpsc::TryRecvError::Disconnected)).then_some(limit))
 }
 
 pub(crate) fn assess_usage(directory: &Path, disk: &Disk) -> ProbeResult {
@@ -178,6 +184,13 @@ mod tests {
             let seen = assess_usage(Path::new("/data"), &disk);
             assert_eq!((seen.ok, seen.note.as_ref().map(|note| note.code.as_str())), (ok, code));
         }
+    }
+
+    #[test]
+    fn a_flush_that_exceeds_the_limit_counts_as_slow() {
+        let (limit, (_release, blocked)) = (Duration::from_millis(20), mpsc::channel::<()>());
+        assert_eq!(shortest_time(limit, move || blocked.recv().map_err(io::Error::other)), Some(limit));
+        assert_eq!(shortest_time(Duration::from_secs(60), || Err(io::Error::other("unsupported"))), None);
     }
 
     #[test]

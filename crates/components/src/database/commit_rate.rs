@@ -37,7 +37,7 @@ pub(super) fn warning(at: HostFacts<'_>) -> Option<Finding> {
 
 /// Assumes that the other members' disks are like this one. Each of them gets its own warning.
 fn assess(mode: &DatabaseMode, has_backups: bool, running_appliers: Option<u32>, flush: Duration) -> Option<Note> {
-    let rate = |flushes: u32| 1_000_000 / (flush * flushes).as_micros().max(1);
+    let rate = |flushes: u32| (1_000_000 / (flush * flushes).as_micros().max(1)).max(1);
     // A commit flushes the redo log, and then the binary log if there is one.
     let local = if has_backups { 2 } else { 1 };
     let (note, flushes, minimum) = match mode {
@@ -90,6 +90,7 @@ mod tests {
             (DatabaseMode::Single, false, None, 5000, ""),
             (DatabaseMode::Single, false, None, 8000, "slow 125"),
             (DatabaseMode::Single, true, None, 5000, "slow 100"),
+            (DatabaseMode::Single, true, None, 1_000_000, "slow 1"),
             (replication(Durability::ReplicaDisk), false, None, 1500, ""),
             (replication(Durability::ReplicaDisk), false, None, 2000, "replica-disk 166 250"),
             (replication(Durability::ReplicaMemory), false, None, 2000, ""),
