@@ -2,6 +2,8 @@
 //! depends on its version and its tables.
 
 use components::server::SYSTEM_SCHEMAS;
+use host_system::history::record_repair;
+use wire::Note;
 
 use super::{Membership, Status};
 use crate::mariadb::{Session, SessionError};
@@ -20,9 +22,9 @@ pub fn adjust(session: &mut Session, configured: Option<u32>) -> Result<(), Sess
         return Ok(());
     };
     let (threads, reason) = match configured {
-        Some(threads) => (threads, "applierThreads is set"),
-        None if !has_fixes(&version) => (1, "MDEV-34784"),
-        None if has_uncertified_foreign_key(session)? => (1, "a foreign key has the type UUID, INET4 or INET6"),
+        Some(threads) => (threads, "key"),
+        None if !has_fixes(&version) => (1, "version"),
+        None if has_uncertified_foreign_key(session)? => (1, "foreign-key"),
         None => (DEFAULT_THREADS, "default"),
     };
     // Outside a primary component, the statement fails or hangs (MDEV-30418).
@@ -30,6 +32,11 @@ pub fn adjust(session: &mut Session, configured: Option<u32>) -> Result<(), Sess
     if threads != current && is_synced(Status::read(session)?) {
         session.execute(&format!("SET GLOBAL wsrep_slave_threads = {threads}"))?;
         tracing::info!(threads, reason, "changed the number of applier threads");
+        // Every start would be recorded otherwise.
+        if current != 1 {
+            let note = Note::new("history-appliers-changed").with("found", current).with("value", threads);
+            record_repair(Some("galera"), note.with("cause", reason));
+        }
     }
     Ok(())
 }

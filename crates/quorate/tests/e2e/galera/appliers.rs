@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
 
 /// Covers the pause between two scans of the table definitions on a busy machine.
@@ -39,6 +40,8 @@ fn the_number_of_appliers_changes_under_writes_without_a_restart() {
     demo.edit("galera: { applierThreads: 3 }", "galera: {}");
     demo.apply().expect(0);
     await_appliers(1);
+    let reason = || msg!("note-history-appliers-changed", value = 1, cause = "foreign-key");
+    eventually("the history has the reason", LIMIT, || demo.run(&["history"]).stdout.says(reason()));
 
     demo.sh(&writer, "systemctl stop writes");
     eventually("the members have the same rows", LIMIT, || {

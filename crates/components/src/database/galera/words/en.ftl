@@ -125,6 +125,12 @@ note-history-galera-held = killed MariaDB to compare the members' positions, bec
 note-history-galera-restarted = killed and restarted MariaDB, because this member did not rejoin the cluster
 note-history-galera-stop-forced = killed MariaDB, because it was asked to stop but did not leave the cluster
 note-history-orphans-closed = closed the database sessions from { $address }, which stopped responding (sessions: { $count })
+note-history-appliers-changed = changed the number of applier threads from { $found } to { $value }, { $cause ->
+     [key] as `applierThreads` specifies
+     [version] because this MariaDB version cannot apply in parallel safely
+     [foreign-key] because a foreign key has the type UUID, INET4 or INET6
+    *[default] the default. To change it, set `applierThreads`
+    }
 note-galera-locked-by = session { $id } ({ $user } from { $client }) holds a lock, so this member can neither accept nor apply writes. It catches up when the lock is released; to end the session, run `KILL { $id }` on that server
 note-galera-recovery-queued = this member was stopped for the recovery, and starts automatically when the member before it has joined
 note-history-writer-table-recreated = recreated the deleted table quorate.writer, without which no member can be the writer

@@ -122,6 +122,12 @@ note-history-galera-held = Galera 没有主组件，已强制终止 MariaDB 以�
 note-history-galera-restarted = 此成员未能重新加入集群，已强制终止并重启 MariaDB
 note-history-galera-stop-forced = MariaDB 收到停止请求后未能退出集群，已将其强制终止
 note-history-orphans-closed = { $address } 已无响应，已关闭来自它的 { $count } 个数据库会话
+note-history-appliers-changed = 已将应用线程数从 { $found } 改为 { $value }，{ $cause ->
+     [key] 即 `applierThreads` 指定的值
+     [version] 因为该 MariaDB 版本无法安全地并行应用
+     [foreign-key] 因为某个外键的类型为 UUID、INET4 或 INET6
+    *[default] 即默认值。如需修改，请设置 `applierThreads`
+    }
 note-galera-locked-by = 会话 { $id }（{ $user }，来自 { $client }）持有锁，此成员无法接受或应用写入。锁释放后它会自行追平；如需结束该会话，请在该服务器上执行 `KILL { $id }`
 note-galera-recovery-queued = 此成员因恢复而被停止，前一个成员加入后它会自动启动
 note-history-writer-table-recreated = 已重建被删除的表 quorate.writer；没有该表，任何成员都不能成为写节点
