@@ -51,7 +51,9 @@ use component::shared;
 use platforms as platform;
 
 pub use agent::CONFIGURATION as AGENT_CONFIGURATION;
-pub use agent::forwarder::{ADDRESS as RELAY_FORWARDER_ADDRESS, UNIT as RELAY_FORWARDER_UNIT};
+pub use agent::forwarder::{
+    ADDRESS as RELAY_FORWARDER_ADDRESS, DIRECT_READING as RELAY_DIRECT_READING, UNIT as RELAY_FORWARDER_UNIT,
+};
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
 pub use backup::RESTORE_ORPHANS;
 pub use backup::placement::{

@@ -28,6 +28,7 @@ const WATCHDOG_INTERVAL: Duration = Duration::from_secs(1);
 /// rustls would renew its key after 2^24 records. Two threads of the primary share the TLS session without a lock, so
 /// they cannot handle that safely. The replica reconnects at once.
 const MAX_RECORDS: usize = 1 << 23;
+const BIND_RETRY_DELAY: Duration = Duration::from_secs(2);
 const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Runs until the process is terminated. The replica then reconnects, and resumes after its last received event.
@@ -40,7 +41,11 @@ pub fn run() -> Result<(), Error> {
 }
 
 fn listen() -> io::Result<std::net::TcpListener> {
-    let listener = std::net::TcpListener::bind(ADDRESS)?;
+    let listener = std::net::TcpListener::bind(ADDRESS).map_err(|error| {
+        // systemd restarts the forwarder almost at once.
+        std::thread::sleep(BIND_RETRY_DELAY);
+        io::Error::other(format!("cannot listen on {ADDRESS}: {error}"))
+    })?;
     listener.set_nonblocking(true)?;
     port::store(&listener);
     Ok(listener)

@@ -120,6 +120,7 @@ impl Driver {
             probe_wakeups,
         )?;
         polling::start_process_watcher(&site, probe_timer.clone())?;
+        super::forwarder_watch::start()?;
         if config.vip.is_none() {
             polling::start_orphan_closer()?;
         }
@@ -300,7 +301,8 @@ impl Driver {
         let spawned = worker::start("kill", move || {
             if host_system::processes::has_processes(&unit) {
                 tracing::warn!(why, "killing the database server");
-                interventions::record_server_killed(why);
+                let is_relay_log = why == "server-silent" && host_database::replication::has_relay_flush_failed();
+                interventions::record_server_killed(if is_relay_log { "relay-flush" } else { why });
                 if let Err(error) = gate.disconnect_clients() {
                     tracing::warn!(%error, "cannot disconnect the clients before the server is killed");
                 }

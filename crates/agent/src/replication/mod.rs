@@ -12,6 +12,7 @@ mod driver;
 mod etcd_leadership;
 mod executors;
 pub(crate) mod failsafe;
+mod forwarder_watch;
 mod interventions;
 mod lease;
 mod polling;

@@ -13,6 +13,8 @@ use crate::shared::{render, unit_with_file};
 pub const UNIT: &str = "quorate-relay-forwarder.service";
 /// Every server certificate names this address. SELinux policies let MariaDB connect to this port.
 pub const ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 63132);
+/// The reading of a replica that is connected to its source without the forwarder.
+pub const DIRECT_READING: &str = "direct";
 
 /// It also runs with `durability: replicaMemory`, because a replica keeps using it after the setting has changed.
 pub fn runs_on(cluster: &Cluster, host: &Host) -> bool {

@@ -47,7 +47,7 @@ pub use handover::before_shutdown;
 pub use heartbeat::{HeartbeatOutcome, write_heartbeat};
 pub use inspect::{Inspection, Inspector};
 pub use probe::probe_member;
-pub use relay_flush::RelayFlusher;
+pub use relay_flush::{RelayFlusher, has_failed as has_relay_flush_failed};
 pub use route::forwarded_source;
 pub use server::allow_start;
 pub use settings::Settings;

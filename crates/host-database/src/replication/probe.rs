@@ -7,13 +7,18 @@ use wire::transfer::Kind;
 use wire::{Note, RELIEVABLE, TAKEOVER_REQUIRES, reading};
 
 use crate::agent;
+use crate::mariadb::DATA_DIR;
 
 /// A replica with more lag could not take over quickly, because a promotion must first receive and apply the backlog.
 const MAX_LAG_MS: u64 = 5_000;
 
 pub fn probe_member() -> ProbeResult {
     match agent::status() {
-        Ok(status) => transfer::add_progress(evaluate(&status), Kind::ReplicaClone),
+        Ok(status) => {
+            let result = transfer::add_progress(evaluate(&status), Kind::ReplicaClone);
+            let is_direct = status.server.io && super::forwarded_source(DATA_DIR.as_ref()).is_none();
+            if is_direct { result.with_reading(components::RELAY_DIRECT_READING, "yes") } else { result }
+        }
         Err(error) => ProbeResult::failed(Note::new("replication-agent-silent").with("error", error)),
     }
 }

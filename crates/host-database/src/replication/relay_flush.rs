@@ -18,7 +18,7 @@ use crate::mariadb::log_files::RELAY_INDEX;
 /// directory.
 const FAILURE_MARKER: &str = "/run/quorate/relay/flush-failed";
 
-pub(super) fn has_failed() -> bool {
+pub fn has_failed() -> bool {
     Path::new(FAILURE_MARKER).exists()
 }
 

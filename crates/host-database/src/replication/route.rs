@@ -7,8 +7,9 @@ use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
 
-use components::RELAY_FORWARDER_ADDRESS as FORWARDER;
-use host_system::{Error, network, store};
+use components::{RELAY_FORWARDER_ADDRESS as FORWARDER, RELAY_FORWARDER_UNIT};
+use host_system::sockets::{LISTEN, sockets_on_port};
+use host_system::{Error, processes, procfs, store};
 
 use crate::mariadb::{Session, SessionError};
 
@@ -34,8 +35,16 @@ pub fn forwarded_source(data: &Path) -> Option<SocketAddr> {
     fs::read_to_string(data.join(SOURCE_FILE)).ok()?.parse().ok()
 }
 
+/// Records that the replica connects to its source directly.
+pub(super) fn clear_forwarded_source(data: &Path) -> Result<(), Error> {
+    store::remove_if_present(&data.join(SOURCE_FILE))
+}
+
+/// False if another program has the port. During a restart, systemd (PID 1) holds the forwarder's socket.
 pub(super) fn is_forwarder_listening() -> bool {
-    network::is_listening(FORWARDER.port())
+    let listening = sockets_on_port(LISTEN, FORWARDER.port());
+    let mut own = processes::pids(RELAY_FORWARDER_UNIT).into_iter().chain([1]).flat_map(procfs::open_sockets);
+    !listening.is_empty() && own.any(|(_, inode)| listening.iter().any(|socket| socket.inode == inode))
 }
 
 pub(super) fn is_forwarded(status: &ReplicaStatus) -> bool {

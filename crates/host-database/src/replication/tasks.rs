@@ -166,6 +166,9 @@ impl TaskRunner {
         let forwards = self.settings.sync_relay_log && route::can_forward(&mut session)?;
         let first_hop = if forwards { route::forward_to(&self.site.data_dir, source)? } else { source };
         execute(&mut session, &self.change_master(first_hop))?;
+        if !forwards {
+            route::clear_forwarded_source(&self.site.data_dir)?;
+        }
         if let Some(delay) = delay {
             guarded_variables::record(COMPONENT, "MASTER_DELAY", &delay, "0");
         }

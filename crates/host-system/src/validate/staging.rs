@@ -42,7 +42,9 @@ fn stage(files: &[Candidate]) -> io::Result<()> {
     mount(Some("tmpfs"), SCRATCH_DIR, Some("tmpfs"), MsFlags::MS_NOSUID, NONE)?;
     for (number, file) in files.iter().enumerate() {
         let scratch = Path::new(SCRATCH_DIR).join(number.to_string());
-        let existing = file.path.ancestors().find(|path| path.exists()).ok_or(io::ErrorKind::NotFound)?;
+        // A link is replaced, not followed. That of a masked unit leads to `/dev/null`.
+        let mut ancestors = file.path.ancestors().skip(usize::from(file.path.is_symlink()));
+        let existing = ancestors.find(|path| path.exists()).ok_or(io::ErrorKind::NotFound)?;
         // All writes go to the scratch mount, never through the final path.
         let copy = match file.path.strip_prefix(existing) {
             Ok(missing) if existing != file.path => {

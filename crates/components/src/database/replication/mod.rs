@@ -21,6 +21,7 @@ use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitE
 use super::server::{self, DATA_DIR, PORT, SOCKET_UNIT, UNIT};
 use super::tables::TableEngineCheck;
 use super::{mode, settings, time_zone};
+use crate::agent::forwarder::DIRECT_READING;
 use crate::component::*;
 use crate::etcd::relocation::rename_in_keys;
 use crate::shared::addresses::candidates;
@@ -258,6 +259,19 @@ impl Monitoring for Replication {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
         if members == 0 { vec![] } else { monitoring::alert_rules(members) }
+    }
+
+    /// Not a warning, because the replica is as safe as any other.
+    fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+        let flushes = matches!(
+            cluster.database.as_ref().map(|database| &database.mode),
+            Some(model::DatabaseMode::Replication(settings)) if settings.durability == Durability::ReplicaDisk
+        );
+        let is_slow = |report: &wire::ProbeReport| {
+            report.component == ID && [DIRECT_READING, "synchronous"].iter().all(|it| report.flag(it) == Some(true))
+        };
+        let hosts = reports.iter().filter(|(_, reports)| flushes && reports.iter().any(is_slow));
+        hosts.map(|(host, _)| Note::new("replication-direct").with("host", host)).collect()
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {

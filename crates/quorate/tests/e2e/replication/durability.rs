@@ -90,9 +90,14 @@ fn durability_changes_online_and_a_crashed_replica_applies_its_relay_log() {
         assert!(keys.contains(&"unit:quorate-agent.service") && !keys.contains(&"unit:mariadb.service"), "{keys:?}");
         demo.apply().expect(0);
         eventually(to, LIMIT, || demo.relay_log_flushes() == at_once);
+        let reports_slow_route = || demo.status().stdout.says(msg!("note-replication-direct"));
+        eventually("status reports only a slow route", LIMIT, || {
+            reports_slow_route() == (at_once == Flushes::EachEvent)
+        });
         demo.run(&["db", "switchover"]).expect(0);
         demo.wait_for_recovery("the former primary follows");
         assert_eq!(demo.relay_log_flushes(), after_switchover);
+        assert!(!reports_slow_route());
         let in_memory = after_switchover == Flushes::Never;
         let mut survive = Command::new(demo.command(&[]).get_program());
         let survey = CommandOutput::from(survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap());

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use components::RELAY_FORWARDER_UNIT as UNIT;
+use components::{RELAY_FORWARDER_ADDRESS as ADDRESS, RELAY_FORWARDER_UNIT as UNIT};
 use mysql::prelude::Queryable;
 
 use super::durability::Flushes;
@@ -48,13 +48,23 @@ fn a_killed_restarted_frozen_or_stopped_forwarder_fails_no_write() {
     eventually("systemd replaces the frozen forwarder", LIMIT, || demo.invocation(&replica, UNIT) != process);
     demo.wait_for_recovery("the replica receives again");
 
+    let history = || demo.run(&["history"]).stdout;
+    demo.sh(&demo.primary_and_sync().1, &format!("systemctl stop {UNIT}"));
+    eventually("the start is recorded", LIMIT, || history().says(msg!("note-history-forwarder-started")));
+    demo.wait_for_recovery("the agent has started the forwarder");
+
     let replica = demo.primary_and_sync().1;
-    demo.sh(&replica, &format!("systemctl stop {UNIT}"));
+    let mask = format!("systemctl stop {UNIT}; ln -sf /dev/null /etc/systemd/system/{UNIT}; systemctl daemon-reload");
+    let occupy = format!("socat TCP-LISTEN:{},bind=127.0.0.1,reuseaddr,fork /dev/null", ADDRESS.port());
+    demo.sh(&replica, &format!("{mask}; systemd-run -q -u other {occupy}"));
     let is_reported = || demo.status().stdout.says(msg!("note-replication-forwarder-stopped"));
     eventually("status names the stopped forwarder", LIMIT, is_reported);
     writer.await_writes(20, LIMIT);
+    let refused = demo.sh(&replica, &format!("! {} relay-forwarder 2>&1", wire::PROGRAM));
+    assert!(refused.contains(&ADDRESS.to_string()), "{refused}");
+    demo.sh(&replica, "systemctl stop other");
     demo.run(&["apply", "--yes"]);
-    demo.wait_for_recovery("`apply` has started the forwarder");
+    demo.wait_for_recovery("`apply` has replaced the mask");
 
     let replica = demo.primary_and_sync().1;
     let process = demo.invocation(&replica, "mariadb.service");
@@ -63,6 +73,8 @@ fn a_killed_restarted_frozen_or_stopped_forwarder_fails_no_write() {
         demo.invocation(&replica, "mariadb.service") != process
     });
     demo.wait_for_recovery("the replica has a new relay log");
+    let cause = || msg!("note-history-server-killed", trigger = "relay-flush");
+    eventually("the cause is recorded", LIMIT, || history().says(cause()));
     let written = writer.stop();
     HOSTS.iter().for_each(|host| written.assert_on(&demo, host));
     assert_eq!(demo.invocation(&primary, "mariadb.service"), server);

@@ -17,7 +17,8 @@ note-replication-no-primary = the database has no primary (last primary: { $last
 note-replication-server-down = the database server is stopped or unresponsive ({ $why }); the agent will start it in its current role. Check `journalctl -u quorate-agent -u mariadb`
 note-replication-wrong-source = this replica is replicating from { $source } instead of the primary { $leader }; it will switch automatically
 note-replication-not-following = this server is not replicating from the primary { $leader }: redundancy is reduced until the agent repairs it. Check `journalctl -u quorate-agent`
-note-replication-forwarder-stopped = this replica cannot receive writes, because { $unit } is not running. Run `quorate apply` to start it
+note-replication-forwarder-stopped = this replica cannot receive writes, because { $unit } is not running. If another program uses its port, `quorate check --hosts` names it. Otherwise, run `quorate apply`
+note-replication-direct = the synchronous replica { $host } does not use the relay forwarder, so it flushes every event, which slows down commits. Unless `ssl_cipher` is set, `quorate db switchover` reconnects all replicas through the forwarder
 note-replication-not-receiving = this replica is not receiving writes from the primary { $leader }: redundancy is reduced. Check `SHOW SLAVE STATUS` and connectivity to port 3307 on the primary
 note-replication-not-applying = this replica is not applying the writes it receives from { $leader }, so it cannot be promoted. Check `SHOW SLAVE STATUS`
 note-replication-not-synchronous = there is no synchronous replica yet: this host cannot be promoted
@@ -76,10 +77,12 @@ note-history-errant-discarded = removed statements that changed no data ({ $gtid
 note-history-replaced-data-deleted = deleted the replaced data in { $path } to make room for a clone
 note-history-relay-log-kept = discarded a relay log that could not be applied. It can hold acknowledged writes, so its files are kept in { $path }; read them with `mariadb-binlog`
 note-history-log-restarted = started a new binary log, because the old one failed or was reset. Point-in-time recovery cannot cross this point: take a new backup
+note-history-forwarder-started = started { $unit }, because the replica receives nothing without it. To keep it stopped, run `quorate db pause` first
 note-history-server-killed = { $trigger ->
      [server-silent] killed MariaDB, because it was unresponsive
      [server-stuck] killed MariaDB, because it could not commit and made no progress
      [log-failed] restarted MariaDB, because its binary log or relay log had failed
+     [relay-flush] restarted MariaDB, because its relay log could not be flushed. Check the disk
      [stray-primary] killed MariaDB, because it accepted writes without the lease
      [follows] killed MariaDB, because the primary was given a replication source
     *[other] fenced and killed MariaDB, because the primary lost its lease

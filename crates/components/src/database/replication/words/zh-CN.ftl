@@ -17,7 +17,8 @@ note-replication-no-primary = 没有主库（上一个是 { $last }）：能确�
 note-replication-server-down = 数据库服务器未运行或无响应（{ $why }）；agent 会按角色启动它，请查看 `journalctl -u quorate-agent -u mariadb`
 note-replication-wrong-source = 该从库的复制源是 { $source }，而非主库 { $leader }，将自动切换
 note-replication-not-following = 该服务器没有从主库 { $leader } 复制：已失去冗余；agent 会修复，请查看 `journalctl -u quorate-agent`
-note-replication-forwarder-stopped = 该从库无法接收数据，因为 { $unit } 未运行。请运行 `quorate apply` 启动它
+note-replication-forwarder-stopped = 该从库无法接收数据，因为 { $unit } 未运行。如果其端口被其他程序占用，`quorate check --hosts` 会指出该程序；否则请运行 `quorate apply`
+note-replication-direct = 同步从库 { $host } 未使用中继转发器，因此每个事件都要刷盘，提交会变慢。只要未设置 `ssl_cipher`，`quorate db switchover` 就会让所有从库改经转发器连接
 note-replication-not-receiving = 该从库没有从主库 { $leader } 接收数据：已失去冗余；请检查它能否连接主库的 3307 端口，以及 `SHOW SLAVE STATUS`
 note-replication-not-applying = 该从库从 { $leader } 接收数据，但没有应用：它不能接管；原因请查看 `SHOW SLAVE STATUS`
 note-replication-not-synchronous = 尚无同步从库：该主机不能成为主库
@@ -76,10 +77,12 @@ note-history-errant-discarded = 已从该从库的二进制日志中移除未修
 note-history-replaced-data-deleted = 为给克隆腾出空间，已删除 { $path } 中被替换的数据
 note-history-relay-log-kept = 已丢弃无法应用的中继日志。其中可能含有已确认的写入，因此其文件保留在 { $path }；可用 `mariadb-binlog` 读取
 note-history-log-restarted = 旧的二进制日志已失效或被重置，已启用新日志。时间点恢复无法跨越此刻：请重新备份
+note-history-forwarder-started = 已启动 { $unit }，因为没有它从库无法接收数据。如需保持停止，请先运行 `quorate db pause`
 note-history-server-killed = { $trigger ->
      [server-silent] MariaDB 无响应，已将其强制终止
      [server-stuck] MariaDB 无法提交且没有进展，已将其强制终止
      [log-failed] MariaDB 的二进制日志或中继日志已失效，已将其重启
+     [relay-flush] MariaDB 的中继日志无法刷盘，已将其重启。请检查磁盘
      [stray-primary] MariaDB 在没有租约的情况下接受写入，已将其强制终止
      [follows] 主库被设置了复制源，已强制终止 MariaDB
     *[other] 主库失去租约，已隔离并强制终止 MariaDB
