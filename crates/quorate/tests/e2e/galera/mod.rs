@@ -4,5 +4,6 @@ mod appliers;
 mod arbitrator;
 mod failed_log;
 mod matrix;
+mod orphaned_sessions;
 mod outage;
 mod state_transfer;
