@@ -17,6 +17,8 @@ use crate::frame::MAX_FRAME;
 
 /// The first byte of a zstd frame. An uncompressed request begins with `{`.
 pub const COMPRESSED_MARKER: u8 = 0x28;
+/// Lower levels lose their place in a long list of similar addresses.
+const LEVEL: i32 = 9;
 
 /// A zstd dictionary; cheap to clone.
 #[derive(Clone, Debug)]
@@ -45,7 +47,7 @@ impl Dictionary {
     }
 
     pub(crate) fn compress(&self, json: &[u8]) -> io::Result<Vec<u8>> {
-        let mut encoder = Encoder::with_ref_prefix(Vec::new(), zstd::DEFAULT_COMPRESSION_LEVEL, &self.content)?;
+        let mut encoder = Encoder::with_ref_prefix(Vec::new(), LEVEL, &self.content)?;
         // The size keeps zstd's buffers small, and the checksum detects a different dictionary with the same ID.
         encoder.set_pledged_src_size(Some(json.len() as u64))?;
         encoder.include_checksum(true)?;
