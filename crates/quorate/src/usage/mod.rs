@@ -15,13 +15,14 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::{ArgMatches, Command, CommandFactory, FromArgMatches};
+use clap::{ArgMatches, Command, CommandFactory, FromArgMatches, Subcommand};
 use messages::Texts;
 use ops::Failure;
 use wire::Note;
 
 use self::cluster_file::{Origin, Selection};
 use crate::cli::{self, Cli};
+use crate::linux::HostCommand;
 use crate::render::{self, failure};
 use crate::{exit, output};
 
@@ -72,6 +73,9 @@ enum UsageError {
 
 /// Parses the arguments, or prints the usage error or the requested help.
 pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
+    if let Some(invocation) = parse_host_command(args) {
+        return Ok(invocation);
+    }
     let result = resolve(command(texts), args, cluster_file::variable());
     warn_about_language(result.as_ref().map_or_else(|_| crate::args::language(args), |it| it.cli.lang.clone()), texts);
     if let Ok(Invocation { cli: Cli { command: cli::Command::Exec(exec), .. }, .. }) = &result
@@ -107,6 +111,14 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
         }
         ExitCode::from(exit::USAGE)
     })
+}
+
+/// Parses a valid hidden command for hosts. Building the whole command line and its help would leave several MiB
+/// resident in every daemon.
+fn parse_host_command(args: &[OsString]) -> Option<Invocation> {
+    let matches = HostCommand::augment_subcommands(Command::new("quorate")).try_get_matches_from(args).ok()?;
+    let command = HostCommand::from_arg_matches(&matches).ok().map(cli::Command::OnHost)?;
+    Some(Invocation { cli: Cli { lang: None, command }, file: None, is_read_only: false, is_json: false })
 }
 
 /// An unknown language falls back to English, which the operator may not read, so the warning is in both languages.

@@ -216,3 +216,20 @@ fn clap_definitions_are_valid_in_both_languages() {
         command(&Texts::choose(Some(language))).debug_assert();
     }
 }
+
+#[test]
+#[cfg(target_os = "linux")]
+fn only_a_valid_host_command_bypasses_the_full_parser() {
+    for (line, expected) in [
+        ("agent --config /a.json", true),
+        ("relay-forwarder", true),
+        ("agent", false),
+        ("agent --help", false),
+        ("status", false),
+        ("--version", false),
+        ("", false),
+    ] {
+        let args: Vec<_> = ["quorate"].into_iter().chain(line.split_whitespace()).map(Into::into).collect();
+        assert_eq!(super::parse_host_command(&args).is_some(), expected, "{line}");
+    }
+}
