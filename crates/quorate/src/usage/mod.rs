@@ -113,7 +113,7 @@ pub fn parse(args: &[OsString], texts: &Texts) -> Result<Invocation, ExitCode> {
     })
 }
 
-/// Parses a valid hidden command for hosts. Building the whole command line and its help would leave several MiB
+/// Parses a valid hidden command for hosts. Building the whole command line and its help would leave more than a MiB
 /// resident in every daemon.
 fn parse_host_command(args: &[OsString]) -> Option<Invocation> {
     let matches = HostCommand::augment_subcommands(Command::new("quorate")).try_get_matches_from(args).ok()?;
