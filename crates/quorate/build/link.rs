@@ -1,4 +1,4 @@
-//! Links the binary statically, because it uploads itself to hosts of any distribution.
+//! Selects the linker options. The binary is static, because it uploads itself to hosts of any distribution.
 //!
 //! `.cargo/config.toml` covers builds in this tree. `cargo install --git` ignores that file, and a build script cannot
 //! set `crt-static`, so linker scripts redirect each shared library to its static archive.
