@@ -1,5 +1,6 @@
 //! A binary to upload to hosts, with its hash and compressed form. Each is computed at most once for all hosts.
 
+use std::fmt::Write as _;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write as _};
 use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
@@ -7,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
-use ring::digest::{Context, SHA256};
+use ring::digest::{SHA256, digest};
 use tokio::sync::OnceCell;
 
 use crate::build_id::BuildId;
@@ -109,8 +110,10 @@ impl Binary {
 
     fn summary(&self) -> &Summary {
         self.0.summary.get_or_init(|| {
-            // Reading from memory cannot fail.
-            let mut summary = Summary { sha256: sha256_of(&self.bytes()[..]).unwrap_or_default(), build_id: None };
+            let mut summary = Summary { sha256: String::with_capacity(64), build_id: None };
+            for byte in digest(&SHA256, self.bytes()).as_ref() {
+                let _ = write!(summary.sha256, "{byte:02x}");
+            }
             if let Content::File { cache, release, .. } = &self.0.content {
                 summary.build_id = release.and_then(|release| release.find_in(self.bytes())).map(str::to_owned);
                 // The result of a failed read must not outlive this run.
@@ -199,15 +202,6 @@ impl Binary {
         // Writing to memory cannot fail. If the task is cancelled, the empty body fails the checksum on the host.
         cached.get_or_try_init(compress).await.cloned().unwrap_or_default()
     }
-}
-
-/// The hexadecimal SHA-256 of a stream, which is not kept in memory.
-pub fn sha256_of(mut input: impl Read) -> io::Result<String> {
-    let (mut context, mut buffer) = (Context::new(&SHA256), vec![0; 128 << 10]);
-    while let length @ 1.. = input.read(&mut buffer)? {
-        context.update(buffer.get(..length).unwrap_or_default());
-    }
-    Ok(context.finish().as_ref().iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat())
 }
 
 impl std::fmt::Debug for Binary {

@@ -30,7 +30,7 @@ mod trust;
 mod upload;
 mod verifier;
 
-pub use binary::{Binary, sha256_of};
+pub use binary::Binary;
 pub use build_id::BuildId;
 pub use channel::{Exec, Exit, Stdin, Stdout};
 pub use connect::Connector;

@@ -98,8 +98,9 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         }
         HostCommand::Helper => Ok(host::helper::serve()),
         HostCommand::Checksum => {
-            let checksum = std::fs::File::open("/proc/self/exe").and_then(ssh::sha256_of);
-            println!("{}", checksum.map_err(|e| Failure::failed(e.to_string()))?);
+            let hashed = std::fs::File::open("/proc/self/exe").and_then(|mut file| net::hash::digest_reader(&mut file));
+            let (digest, _) = hashed.map_err(|e| Failure::failed(e.to_string()))?;
+            println!("{}", digest.hex());
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::UndoFault { id } => Ok(host::faults::run_undo_command(&id)),
