@@ -1,4 +1,4 @@
-# Kubernetes with three control plane nodes behind a virtual IP, and two workers (docs/kubernetes.md).
+# Kubernetes with three control plane nodes behind a virtual IP, and two workers (docs/deploy/kubernetes.md).
 # Any one host may be lost: the API recovers within seconds, and pods keep running.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster

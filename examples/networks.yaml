@@ -1,5 +1,5 @@
 # Three hosts with three networks: one between the hosts, one for clients, and one for SSH.
-# A host that loses its link to the service network gives up its virtual IPs. See docs/networks.md.
+# A host that loses its link to the service network gives up its virtual IPs. See docs/deploy/networks.md.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

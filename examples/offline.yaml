@@ -1,4 +1,4 @@
-# An air-gapped site: two identical hosts serve images, charts, files and packages to all others (docs/bootstrap.md).
+# An air-gapped site: two identical hosts serve images, charts, files and packages to all others (docs/get-started/bootstrap.md).
 # If the active host fails, the standby serves the same content under the same name.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster

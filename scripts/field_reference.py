@@ -5,6 +5,7 @@ unless its type has a table of its own, so every field appears. A description ma
 `Default:`, `Example:` and `See:`. Translations are keyed by type and field.
 """
 
+import posixpath
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -91,7 +92,7 @@ class FieldReference:
         parts = parse_description(node["description"])
         if self.translations is None:
             for page in re.findall(r"docs/(\S+)", parts.get("see", "")):
-                parts["text"] += f" [Details]({page})."
+                parts["text"] += f" [Details]({posixpath.relpath(page, 'reference')})."
             return parts
         translated = self.translations.get(name, {}).get(key, {})
         # A literal default is not translated, so that it cannot differ between the languages.

@@ -22,9 +22,9 @@ from field_reference import TABLE, FieldReference
 ROOT = Path(__file__).resolve().parent.parent
 DIRECTORIES = {"en": ROOT / "docs", "zh-CN": ROOT / "docs/zh-CN"}
 HEADERS = {
-    "en": "# CLI reference\n\n[简体中文](zh-CN/cli.md) · [All pages](../README.md#documentation)\n\n"
+    "en": "# CLI reference\n\n[简体中文](../zh-CN/reference/cli.md) · [All pages](../../README.md#documentation)\n\n"
     "Generated from `--help` by `make docs-generate`. See also [exit codes](commands.md#exit-codes).\n",
-    "zh-CN": "# CLI 参考\n\n[English](../cli.md) · [全部文档](../../README.zh-CN.md#文档)\n\n"
+    "zh-CN": "# CLI 参考\n\n[English](../../reference/cli.md) · [全部文档](../../../README.zh-CN.md#文档)\n\n"
     "由 `make docs-generate` 根据 `--help` 生成。另见[退出码](commands.md#退出码)。\n",
 }
 TOPOLOGIES = ["cloudpods-3", "dce-5", "rainbond-5.1-shared", "rainbond-5.17-external", "rancher-1.6"]
@@ -48,7 +48,8 @@ class Cli:
 def reference(cli: Cli, *command: str) -> Iterator[str]:
     text = "\n".join(line.rstrip() for line in cli.run(*command, "--help").splitlines())
     yield f"\n{'###' if len(command) > 1 else '##'} {' '.join(['quorate', *command])}\n\n```text\n{text}\n```\n"
-    for name in re.findall(r"^  ([a-z][a-z-]*)  +\S", text, re.MULTILINE):
+    # The longest name is followed by only one space.
+    for name in re.findall(r"^  (?!quorate )([a-z][a-z-]*) +\S", text, re.MULTILINE):
         if name != "help":
             yield from reference(cli, *command, name)
 
@@ -101,7 +102,7 @@ def screenshot(cli: Cli, *arguments: str) -> str:
 
 
 def generated(cli: Cli) -> Iterator[tuple[str, str]]:
-    yield "cli.md", HEADERS[cli.language] + "".join(reference(cli))
+    yield "reference/cli.md", HEADERS[cli.language] + "".join(reference(cli))
     yield "images/survive.svg", screenshot(cli, "survive", "examples/replication.yaml")
     for example in TOPOLOGIES:
         yield f"images/{example}.svg", topology(cli, example)
@@ -120,10 +121,10 @@ def problems(binary: Path, check: bool) -> Iterator[str]:
     layouts = set()
     for language, directory in DIRECTORIES.items():
         fields = FieldReference(schema, translations.get(language))
-        page = fields.render((directory / "cluster-file.md").read_text(encoding="utf-8"))
+        page = fields.render((directory / "reference/cluster-file.md").read_text(encoding="utf-8"))
         layouts.add(tuple(TABLE.findall(page)))
         yield from (f"{directory}: {problem}" for problem in sorted(fields.problems))
-        for name, text in [("cluster-file.md", page), *generated(Cli(binary, language))]:
+        for name, text in [("reference/cluster-file.md", page), *generated(Cli(binary, language))]:
             path = directory / name
             if not check:
                 path.parent.mkdir(exist_ok=True)

@@ -1,5 +1,5 @@
-# Cloudpods 4 on three hosts. `quorate apply` deploys Kubernetes and installs the platform (docs/platform-install.md).
-# `quorate survive` lists the parts that a lost host interrupts. For an air-gapped site, see docs/bootstrap.md.
+# Cloudpods 4 on three hosts. `quorate apply` deploys Kubernetes and installs the platform (docs/platforms/platform-install.md).
+# `quorate survive` lists the parts that a lost host interrupts. For an air-gapped site, see docs/get-started/bootstrap.md.
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

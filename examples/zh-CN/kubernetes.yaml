@@ -1,4 +1,4 @@
-# Kubernetes：三台控制平面节点位于虚拟 IP 之后，另有两个工作节点（docs/zh-CN/kubernetes.md）。
+# Kubernetes：三台控制平面节点位于虚拟 IP 之后，另有两个工作节点（docs/zh-CN/deploy/kubernetes.md）。
 # 可以失去任意一台主机：API 在几秒内恢复应答，Pod 继续运行。
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster

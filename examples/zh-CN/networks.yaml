@@ -1,5 +1,5 @@
 # 三台主机、三个网络：分别用于主机之间的通信、客户端访问和 SSH。
-# 主机与业务网络的链路中断后，会释放其虚拟 IP。参见 docs/zh-CN/networks.md。
+# 主机与业务网络的链路中断后，会释放其虚拟 IP。参见 docs/zh-CN/deploy/networks.md。
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

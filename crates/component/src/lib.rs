@@ -35,7 +35,7 @@
 //!    Use an emulated host if it needs its own kernel or clock.
 //! 6. **Add cluster file keys**, or the component runs in every cluster that has its role.
 //!    - Define them in `model/src/raw.rs` or `raw/`, where comments become schema descriptions. Add a field to
-//!      [`Cluster`], and update `docs/cluster-file.md` in both languages.
+//!      [`Cluster`], and update `docs/reference/cluster-file.md` in both languages.
 //!    - Validate them in `model/src/check`, with codes in `model/src/codes.rs` and messages in `problems.ftl`. Reserve
 //!      directories and ports in [`model::reserved`].
 //!    - New roles and capabilities are variants of [`model::Role`] and [`Capability`]. A capability needs a name in

@@ -18,7 +18,7 @@ fn every_platform_preset_has_a_release_and_backups_for_rollback() {
     }
 }
 
-/// The edit is the one in `docs/bootstrap.md`.
+/// The edit is the one in `docs/get-started/bootstrap.md`.
 #[test]
 fn with_a_bootstrap_pair_the_vendors_registries_are_mirrored() {
     let pair = "  bootstrap: { signer: pending }\n  endpoints:\n    \

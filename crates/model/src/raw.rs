@@ -77,7 +77,7 @@ pub(crate) struct Metadata {
     /// unique, because clusters with the same name share a backup key.
     ///
     /// Example: `demo`
-    /// See: docs/backups.md#store-and-rotate-the-encryption-key
+    /// See: docs/recover/backups.md#store-and-rotate-the-encryption-key
     pub name: At<String>,
 }
 
@@ -128,7 +128,7 @@ pub(crate) struct Spec {
     ///
     /// Default: `operator`
     /// Example: `managed`
-    /// See: docs/install.md#open-firewall-ports
+    /// See: docs/get-started/install.md#open-firewall-ports
     #[schemars(with = "Option<Firewall>")]
     pub firewall: Option<At<String>>,
     /// Source of the engines: `packages`, or the path of an engine image, relative to this file. Hosts of several
@@ -136,8 +136,8 @@ pub(crate) struct Spec {
     ///
     /// Default: the hosts' current source; packages for a new cluster
     /// Example: `quorate-engines.img`
-    /// See: docs/install.md#deploy-without-a-package-repository
-    /// docs/install.md#pin-the-signing-key-and-package-versions
+    /// See: docs/get-started/install.md#deploy-without-a-package-repository
+    /// docs/get-started/install.md#pin-the-signing-key-and-package-versions
     pub engines: Option<At<Engines>>,
     /// Notification channels.
     ///
@@ -290,7 +290,7 @@ pub(crate) struct Host {
     ///
     /// Default: none; virtual IPs share the network of `address`
     /// Example: `[10.88.1.11]`
-    /// See: docs/networks.md
+    /// See: docs/deploy/networks.md
     #[serde(default)]
     pub service_addresses: Vec<At<String>>,
     /// One or more roles.
@@ -308,14 +308,14 @@ pub(crate) struct Host {
     ///
     /// Default: none
     /// Example: `{ disk: ssd }`
-    /// See: docs/kubernetes-configuration.md#label-and-taint-nodes
+    /// See: docs/deploy/kubernetes-configuration.md#label-and-taint-nodes
     #[serde(default)]
     pub labels: BTreeMap<String, At<String>>,
     /// Taints of the host's Kubernetes node, each as `KEY=VALUE:EFFECT` or `KEY:EFFECT`.
     ///
     /// Default: none
     /// Example: `['dedicated=build:NoSchedule']`
-    /// See: docs/kubernetes-configuration.md#label-and-taint-nodes
+    /// See: docs/deploy/kubernetes-configuration.md#label-and-taint-nodes
     #[serde(default)]
     pub taints: Vec<At<String>>,
     /// Overrides of `spec.ssh`.
@@ -365,7 +365,7 @@ pub(crate) struct Endpoint {
     ///
     /// Default: HAProxy; none for `database` with `replication`
     /// Example: `haproxy`
-    /// See: docs/database.md#use-maxscale-instead-of-haproxy docs/services.md#scale-out-the-gateways-with-lvs
+    /// See: docs/deploy/database.md#use-maxscale-instead-of-haproxy docs/deploy/services.md#scale-out-the-gateways-with-lvs
     #[schemars(with = "Option<BalancerKind>")]
     pub through: Option<At<String>>,
     /// VRRP's virtual router ID, 1 to 255, unique on the segment.
@@ -396,7 +396,7 @@ pub(crate) struct Endpoint {
     ///
     /// Default: `quorate`
     /// Example: `platform`
-    /// See: docs/platforms.md#assign-virtual-ips-and-ports-to-the-platform
+    /// See: docs/platforms/overview.md#assign-virtual-ips-and-ports-to-the-platform
     #[schemars(with = "Option<Owner>")]
     pub by: Option<At<String>>,
     /// `platform`: the platform serves the ports, and Quorate manages the virtual IP.
@@ -456,7 +456,7 @@ pub(crate) struct Etcd {
     ///
     /// Default: `"3.4"`
     /// Example: `"3.4"`
-    /// See: docs/support.md#engines
+    /// See: docs/reference/support.md#engines
     pub version: Option<At<String>>,
     /// Client port; cannot be changed later. If it is not 2379, data is stored in `/var/lib/quorate-etcd` instead of
     /// `/var/lib/etcd`.

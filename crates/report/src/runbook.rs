@@ -6,8 +6,8 @@ const ENGLISH: &str = include_str!("../../../docs/runbook.md");
 const CHINESE: &str = include_str!("../../../docs/zh-CN/runbook.md");
 /// The procedure in the troubleshooting page that follows this heading, in each language.
 const QUORUM_LOSS: [(&str, &str); 2] = [
-    (include_str!("../../../docs/troubleshooting.md"), "\n## Recover from permanent quorum loss\n"),
-    (include_str!("../../../docs/zh-CN/troubleshooting.md"), "\n## 从多数派永久丢失中恢复\n"),
+    (include_str!("../../../docs/recover/troubleshooting.md"), "\n## Recover from permanent quorum loss\n"),
+    (include_str!("../../../docs/zh-CN/recover/troubleshooting.md"), "\n## 从多数派永久丢失中恢复\n"),
 ];
 
 /// The anchor of an alert's entry. All services share their entries, so the `_NAME_` part is omitted.
@@ -33,7 +33,7 @@ pub fn entry(alert: &str, texts: &Texts) -> Option<String> {
 /// The procedure for a majority of hosts that never returns, formatted like an [`entry`].
 pub fn quorum_loss(texts: &Texts) -> Option<String> {
     let ((page, heading), directory) =
-        if texts.is_english() { (QUORUM_LOSS[0], "docs") } else { (QUORUM_LOSS[1], "docs/zh-CN") };
+        if texts.is_english() { (QUORUM_LOSS[0], "docs/recover") } else { (QUORUM_LOSS[1], "docs/zh-CN/recover") };
     let section = page.split_once(heading)?.1.split("\n## ").next()?;
     let text = section.replace("\n\n   ```sh\n   ", " `").replace("\n   ```\n\n", "`\n");
     Some(without_links(text.trim(), directory).replace("**", ""))
@@ -60,10 +60,17 @@ fn without_links(mut text: &str, directory: &str) -> String {
     {
         plain.extend([before, label]);
         let page = target.split('#').next().filter(|page| !page.is_empty());
-        plain.extend(page.map(|page| format!(" ({directory}/{page})")));
+        plain.extend(page.map(|page| format!(" ({})", resolve(directory, page))));
         text = after;
     }
     plain + text
+}
+
+fn resolve(directory: &str, page: &str) -> String {
+    match page.strip_prefix("../").zip(directory.rsplit_once('/')) {
+        Some((page, (parent, _))) => resolve(parent, page),
+        None => format!("{directory}/{page}"),
+    }
 }
 
 #[cfg(test)]
@@ -75,7 +82,7 @@ mod tests {
         for language in ["en", "zh-CN"] {
             let text = quorum_loss(&Texts::choose(Some(language))).unwrap();
             assert!(text.contains("`quorate apply --recover-with node1`"), "{text}");
-            assert!(["```", "](", "**", "\n#"].iter().all(|markup| !text.contains(markup)), "{text}");
+            assert!(["```", "](", "**", "\n#", "../"].iter().all(|markup| !text.contains(markup)), "{text}");
         }
     }
 }

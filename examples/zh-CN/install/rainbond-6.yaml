@@ -1,5 +1,5 @@
-# 三台主机上的 Rainbond 6。`quorate apply` 会部署 Kubernetes 并安装平台（docs/zh-CN/platform-install.md）。
-# `quorate survive` 会列出因主机故障而中断的部分。离线站点见 docs/zh-CN/bootstrap.md。
+# 三台主机上的 Rainbond 6。`quorate apply` 会部署 Kubernetes 并安装平台（docs/zh-CN/platforms/platform-install.md）。
+# `quorate survive` 会列出因主机故障而中断的部分。离线站点见 docs/zh-CN/get-started/bootstrap.md。
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -107,7 +107,7 @@ note-remove-begins = removing { $host }
 note-remove-host-silent = { $host } is unreachable. Power it on so that it can be removed gracefully. If it is permanently lost, add `--lost` to `node remove` or `node replace`
 note-remove-host-serves = { $host } is not lost: { $witness } can still reach its { $component }, which could accept writes that the replacement would never receive. Power off { $host } and retry, or fix its SSH access and omit `--lost`
 note-remove-host-answers = { $host } is reachable, so it is not lost. Omit `--lost` to remove it gracefully
-note-remove-to-single = only one database host would remain, and Galera or replication cannot be converted back to a single server. Use `quorate node replace`, or dump and reload the data: see “Migrate to another kind of database” in docs/changing.md
+note-remove-to-single = only one database host would remain, and Galera or replication cannot be converted back to a single server. Use `quorate node replace`, or dump and reload the data: see “Migrate to another kind of database” in docs/operate/changing.md
 note-remove-last = cannot remove these hosts: no remaining host would provide { $capability }
 note-remove-loses = cannot remove these hosts: { $capability } would go down{ $down ->
         [none] {""}

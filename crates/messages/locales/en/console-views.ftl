@@ -45,8 +45,8 @@ console-leader = { $component } leader
 note-advice-last-resort = Last resort, only if { $hosts } will never return. First verify that the lost machines are really powered off, and not merely unreachable from here: otherwise recovery creates two clusters that both accept writes. { $galera ->
         [yes] Check with `quorate db status` which member has the latest writes. Then provision
        *[no] Then provision
-    } replacements, and recover from { $survivor }. Writes that only the lost hosts had are discarded. Before you start, read docs/troubleshooting.md, “Recover from permanent quorum loss”
-note-advice-restore-backup = Last resort, only if { $hosts } will never return: no reachable host has a copy of the database, so it must be restored from a backup. First verify that the lost machines are really powered off, and not merely unreachable from here. Writes that the backups lack are lost. Follow docs/total-loss.md
+    } replacements, and recover from { $survivor }. Writes that only the lost hosts had are discarded. Before you start, read docs/recover/troubleshooting.md, “Recover from permanent quorum loss”
+note-advice-restore-backup = Last resort, only if { $hosts } will never return: no reachable host has a copy of the database, so it must be restored from a backup. First verify that the lost machines are really powered off, and not merely unreachable from here. Writes that the backups lack are lost. Follow docs/recover/total-loss.md
 note-advice-maybe-isolated = This console runs on { $host }, which reaches no majority of the hosts. { $host } may be the one that is cut off, while the others work normally. Before you act, open the console on another host, or run `quorate status`
 note-advice-console-outdated = The console on { $host } has an outdated list of hosts, so this page may omit new hosts or show removed ones. Use the console on another host, or run `quorate status`. Unless a change is still being applied, run `quorate apply` to update { $host }
 

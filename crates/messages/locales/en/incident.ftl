@@ -3,7 +3,7 @@
 diagnosis-cause = Cause
 diagnosis-impact = Impact
 diagnosis-action = Action
-diagnosis-last-resort = Only if the unreachable hosts will never return, see docs/troubleshooting.md, “Recover from permanent quorum loss”.
+diagnosis-last-resort = Only if the unreachable hosts will never return, see docs/recover/troubleshooting.md, “Recover from permanent quorum loss”.
 note-cause-unreachable = { $hosts } { $count ->
         [one] is
        *[other] are

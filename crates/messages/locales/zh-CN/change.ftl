@@ -104,7 +104,7 @@ note-remove-begins = 正在移除 { $host }
 note-remove-host-silent = 无法连接 { $host }。请开机，以便平滑移除；如果它已永久丢失，请使用带 `--lost` 的 `node remove` 或 `node replace`
 note-remove-host-serves = { $host } 并未丢失：{ $witness } 仍能连上它的 { $component }，该组件可能继续接受写入，而新主机无法获得这些数据。请关闭 { $host } 后重新运行；或修复它的 SSH 并去掉 `--lost`
 note-remove-host-answers = { $host } 可以连接，并未丢失：请去掉 `--lost`，它会先切换再停止
-note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/changing.md 的“更换数据库模式”
+note-remove-to-single = 将只剩一台数据库主机，而 Galera 和主从复制都不能变回单台服务器。请用另一台主机接替（`quorate node replace`），或者导出再导入数据：见 docs/zh-CN/operate/changing.md 的“更换数据库模式”
 note-remove-last = 无法移除这些主机，否则没有主机提供以下功能：{ $capability }
 note-remove-loses = 无法移除这些主机，否则以下功能将不可用：{ $capability }{ $down ->
     [none] {""}

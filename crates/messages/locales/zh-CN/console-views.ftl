@@ -42,8 +42,8 @@ console-leader = { $component } leader
 note-advice-last-resort = 最后手段，仅当 { $hosts } 永远无法恢复时使用。请先确认丢失的机器确实已关机，而不只是从这里不可达，否则恢复后会出现两个同时接受写入的集群。{ $galera ->
         [yes] 用 `quorate db status` 查看哪个成员的数据最新。然后
        *[no] 然后
-    }准备替换主机，再从 { $survivor } 恢复。仅存在于丢失主机上的写入将被丢弃。开始前请阅读 docs/zh-CN/troubleshooting.md 的“从多数派永久丢失中恢复”
-note-advice-restore-backup = 最后手段，仅当 { $hosts } 永远无法恢复时使用：可达的主机上都没有数据库副本，因此必须从备份恢复。请先确认丢失的机器确实已关机，而不只是从这里不可达。备份中没有的写入将会丢失。请按 docs/zh-CN/total-loss.md 操作
+    }准备替换主机，再从 { $survivor } 恢复。仅存在于丢失主机上的写入将被丢弃。开始前请阅读 docs/zh-CN/recover/troubleshooting.md 的“从多数派永久丢失中恢复”
+note-advice-restore-backup = 最后手段，仅当 { $hosts } 永远无法恢复时使用：可达的主机上都没有数据库副本，因此必须从备份恢复。请先确认丢失的机器确实已关机，而不只是从这里不可达。备份中没有的写入将会丢失。请按 docs/zh-CN/recover/total-loss.md 操作
 note-advice-maybe-isolated = 此控制台运行在 { $host } 上，该主机无法连接多数主机。被隔离的可能正是 { $host }，而其他主机仍在正常工作。采取措施前，请打开另一台主机上的控制台，或运行 `quorate status`
 note-advice-console-outdated = { $host } 上的控制台使用的主机列表已过时，因此本页可能缺少新主机或显示已移除的主机。请使用另一台主机上的控制台，或运行 `quorate status`。如果当前没有正在应用的变更，请运行 `quorate apply` 更新 { $host }
 

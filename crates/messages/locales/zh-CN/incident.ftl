@@ -3,7 +3,7 @@
 diagnosis-cause = 原因
 diagnosis-impact = 影响
 diagnosis-action = 处理
-diagnosis-last-resort = 仅当不可达的主机永远无法恢复时，请阅读 docs/zh-CN/troubleshooting.md 的“从多数派永久丢失中恢复”。
+diagnosis-last-resort = 仅当不可达的主机永远无法恢复时，请阅读 docs/zh-CN/recover/troubleshooting.md 的“从多数派永久丢失中恢复”。
 note-cause-unreachable = { $hosts } 不可达
 note-cause-inaccessible = { $hosts } 似乎仍在运行，但无法查询
 note-cause-partitioned = { $hosts } 已被网络分区隔离

@@ -154,7 +154,7 @@ pub(crate) struct Keep {
     ///
     /// Default: `7`
     /// Example: `14`
-    /// See: docs/backups.md#configure-retention
+    /// See: docs/recover/backups.md#configure-retention
     #[schemars(range(min = 0, max = 366))]
     pub daily: Option<At<i64>>,
     /// Number of weeks whose last backup is kept, 0 to 520.

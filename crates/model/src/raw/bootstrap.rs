@@ -23,7 +23,7 @@ pub(crate) struct Bootstrap {
     ///
     /// Default: `false`
     /// Example: `true`
-    /// See: docs/bootstrap.md#push-your-own-images-to-the-registry
+    /// See: docs/get-started/bootstrap.md#push-your-own-images-to-the-registry
     pub uploads: Option<bool>,
     /// Registries for which containerd and Podman try the pair first.
     ///
@@ -35,7 +35,7 @@ pub(crate) struct Bootstrap {
     ///
     /// Default: manual updates
     /// Example: `{}`
-    /// See: docs/bootstrap.md#switch-over-and-fail-back
+    /// See: docs/get-started/bootstrap.md#switch-over-and-fail-back
     pub dns: Option<At<BootstrapDns>>,
 }
 

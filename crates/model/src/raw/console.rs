@@ -23,7 +23,7 @@ pub(crate) struct Console {
     ///
     /// Default: none
     /// Example: `{ certificateFile: console.pem, keyFile: console.key }`
-    /// See: docs/console.md#use-your-own-certificate
+    /// See: docs/get-started/console.md#use-your-own-certificate
     pub tls: Option<ConsoleTls>,
 }
 

@@ -57,7 +57,7 @@ pub(crate) struct Database {
     ///
     /// Default: the hosts' zone at the first deployment
     /// Example: `Asia/Shanghai`
-    /// See: docs/database.md#set-the-time-zone
+    /// See: docs/deploy/database.md#set-the-time-zone
     pub time_zone: Option<At<String>>,
 }
 
@@ -88,7 +88,7 @@ pub(crate) struct Replication {
     ///
     /// Default: `safe`
     /// Example: `fast`
-    /// See: docs/database.md#set-up-primary-replica-replication
+    /// See: docs/deploy/database.md#set-up-primary-replica-replication
     #[schemars(with = "Option<Timing>")]
     pub timing: Option<At<String>>,
     /// Behaviour without a synchronous replica. `degrade`: writes continue after a short pause. `block`: writes wait
@@ -103,7 +103,7 @@ pub(crate) struct Replication {
     ///
     /// Default: `replicaDisk`
     /// Example: `replicaMemory`
-    /// See: docs/database.md#trade-durability-for-throughput
+    /// See: docs/deploy/database.md#trade-durability-for-throughput
     #[schemars(with = "Option<Durability>")]
     pub durability: Option<At<String>>,
     /// Maximum replication lag of a replica that serves `database-read`, 1 to 86400. A replica with unknown lag serves
@@ -146,7 +146,7 @@ pub(crate) struct Galera {
     ///
     /// Default: 8, or 1 where those bugs apply
     /// Example: `16`
-    /// See: docs/database.md#parallel-appliers
+    /// See: docs/deploy/database.md#parallel-appliers
     #[schemars(range(min = 1, max = 64))]
     pub applier_threads: Option<At<i64>>,
     /// A host without the role `database` that votes and stores no data, for an even number of database hosts. Place it
@@ -154,7 +154,7 @@ pub(crate) struct Galera {
     ///
     /// Default: none
     /// Example: `node3`
-    /// See: docs/database.md#add-an-arbitrator-to-a-two-node-cluster
+    /// See: docs/deploy/database.md#add-an-arbitrator-to-a-two-node-cluster
     pub arbitrator: Option<At<String>>,
 }
 
@@ -177,14 +177,14 @@ pub(crate) struct ExternalDatabase {
     ///
     /// Default: `preferred`; with `caFile`, `verifyCa`
     /// Example: `required`
-    /// See: docs/database.md#configure-tls-and-authentication
+    /// See: docs/deploy/database.md#configure-tls-and-authentication
     #[schemars(with = "Option<DatabaseTlsMode>")]
     pub tls: Option<At<String>>,
     /// Local PEM file with the CA that must have issued the server's certificate.
     ///
     /// Default: none
     /// Example: `~/tls/mysql-ca.pem`
-    /// See: docs/database.md#verify-the-servers-certificate
+    /// See: docs/deploy/database.md#verify-the-servers-certificate
     pub ca_file: Option<At<String>>,
     /// Account to connect as.
     ///

@@ -16,7 +16,7 @@ pub(crate) struct Tls {
     ///
     /// Default: `[443]`
     /// Example: `[8443]`
-    /// See: docs/services.md#enable-https-tls
+    /// See: docs/deploy/services.md#enable-https-tls
     #[schemars(inner(range(min = 1, max = 65535)))]
     pub ports: Option<At<Vec<At<i64>>>>,
     /// Local PEM file with the certificate, followed by its chain.

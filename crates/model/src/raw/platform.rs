@@ -32,13 +32,13 @@ pub(crate) struct Platform {
     ///
     /// Default: installed by the platform
     /// Example: `1.27.16`
-    /// See: docs/kubernetes.md#install-rainbond docs/kubernetes.md#install-cloudpods
+    /// See: docs/deploy/kubernetes.md#install-rainbond docs/deploy/kubernetes.md#install-cloudpods
     pub kubernetes: Option<At<String>>,
     /// With the `kubernetes` key and a full `version`: `apply` installs and upgrades the platform with Helm.
     ///
     /// Default: `handover` prepares a manual installation
     /// Example: `{}`
-    /// See: docs/platform-install.md
+    /// See: docs/platforms/platform-install.md
     pub install: Option<At<super::Install>>,
     /// For `kubernetes`: HTTPS URL or host directory with the binaries, such as `v1.34.3/bin/linux/amd64/kubeadm`, each
     /// with a `.sha256` file.
@@ -49,7 +49,7 @@ pub(crate) struct Platform {
     /// For `kubernetes`: versions of etcd, containerd, runc and the CNI plugins to install from their upstream releases.
     ///
     /// Default: the distribution's packages or the engine image
-    /// See: docs/kubernetes.md#choose-a-version
+    /// See: docs/deploy/kubernetes.md#choose-a-version
     pub upstream: Option<At<super::Upstream>>,
     /// For `kubernetes`: repository of the Kubernetes images.
     ///
@@ -60,7 +60,7 @@ pub(crate) struct Platform {
     ///
     /// Default: `bridge`
     /// Example: `/root/calico.yaml`
-    /// See: docs/kubernetes.md#choose-a-network-plugin-cni
+    /// See: docs/deploy/kubernetes.md#choose-a-network-plugin-cni
     pub network_plugin: Option<At<String>>,
     /// For `kubernetes`: pod CIDR, /8 to /22.
     ///
@@ -76,7 +76,7 @@ pub(crate) struct Platform {
     ///
     /// Default: `300`
     /// Example: `600`
-    /// See: docs/kubernetes.md#add-drain-or-remove-a-node
+    /// See: docs/deploy/kubernetes.md#add-drain-or-remove-a-node
     #[schemars(range(min = 1, max = 900))]
     pub drain_seconds: Option<At<i64>>,
     /// For `kubernetes`: time within which the pods of a lost node are replaced, 60 to 900. Without this key, clusters from
@@ -84,7 +84,7 @@ pub(crate) struct Platform {
     ///
     /// Default: `60`
     /// Example: `120`
-    /// See: docs/kubernetes.md#handle-a-node-failure
+    /// See: docs/deploy/kubernetes.md#handle-a-node-failure
     #[schemars(range(min = 60, max = 900))]
     pub failover_seconds: Option<At<i64>>,
     /// For `kubernetes`: name of a StorageClass with volumes on the shared storage. Unless `storage.mounts` is set, all
@@ -92,26 +92,26 @@ pub(crate) struct Platform {
     ///
     /// Default: none
     /// Example: `shared`
-    /// See: docs/kubernetes.md#provision-persistent-volumes
+    /// See: docs/deploy/kubernetes.md#provision-persistent-volumes
     pub storage_class: Option<At<String>>,
     /// For `kubernetes`: fields of the KubeletConfiguration, for all nodes.
     ///
     /// Default: none
     /// Example: `{ maxPods: 200 }`
-    /// See: docs/kubernetes-configuration.md#configure-the-kubelets
+    /// See: docs/deploy/kubernetes-configuration.md#configure-the-kubelets
     pub kubelet: Option<At<BTreeMap<String, At<serde_json::Value>>>>,
     /// For `kubernetes`: manifest files or directories that `apply` installs, relative to the cluster file.
     ///
     /// Default: none
     /// Example: `[manifests]`
-    /// See: docs/kubernetes-configuration.md#apply-manifests-with-the-cluster
+    /// See: docs/deploy/kubernetes-configuration.md#apply-manifests-with-the-cluster
     pub manifests: Option<At<Vec<At<String>>>>,
     /// For `rainbond` 5.17 with `kubernetes`: exposes the Kubernetes etcd at 127.0.0.1:2379 on workers. The value `grpc`
     /// uses etcd's grpc-proxy.
     ///
     /// Default: `false`
     /// Example: `true`
-    /// See: docs/kubernetes.md#enable-the-etcd-proxy-on-workers
+    /// See: docs/deploy/kubernetes.md#enable-the-etcd-proxy-on-workers
     #[schemars(with = "Option<EtcdProxy>")]
     pub etcd_proxy: Option<At<String>>,
     /// For `kubernetes`: HTTP proxy for binaries and images, without credentials.
@@ -132,18 +132,18 @@ pub(crate) struct Platform {
     /// For `kubernetes`: registries that need an account, a private CA or plain HTTP.
     ///
     /// Default: none
-    /// See: docs/kubernetes.md#use-a-private-registry
+    /// See: docs/deploy/kubernetes.md#use-a-private-registry
     pub registries: Option<At<Vec<super::ImageRegistry>>>,
     /// For `kubernetes`: `own` for a dedicated etcd, or `shared` for the cluster's etcd. Cannot be changed later.
     ///
     /// Default: `own`
     /// Example: `shared`
-    /// See: docs/kubernetes.md#choose-a-dedicated-or-shared-etcd
+    /// See: docs/deploy/kubernetes.md#choose-a-dedicated-or-shared-etcd
     pub etcd: Option<At<String>>,
     /// For `kubernetes`: flags and files of kube-apiserver.
     ///
     /// Default: none
-    /// See: docs/kubernetes-security.md#set-control-plane-flags
+    /// See: docs/deploy/kubernetes-security.md#set-control-plane-flags
     pub api_server: Option<At<KubeComponent>>,
     /// For `kubernetes`: flags and files of kube-controller-manager.
     ///
@@ -156,18 +156,18 @@ pub(crate) struct Platform {
     /// For `kubernetes`: the audit log.
     ///
     /// Default: enabled
-    /// See: docs/kubernetes-security.md#read-and-configure-the-audit-log
+    /// See: docs/deploy/kubernetes-security.md#read-and-configure-the-audit-log
     pub audit: Option<At<Audit>>,
     /// For `kubernetes`: authentication with OpenID Connect (OIDC).
     ///
     /// Default: none
-    /// See: docs/kubernetes-security.md#authenticate-users-with-oidc
+    /// See: docs/deploy/kubernetes-security.md#authenticate-users-with-oidc
     pub oidc: Option<At<Oidc>>,
     /// For `kubernetes` without `database.backup`: destination of snapshots. Takes `to` and `keep` as in
     /// `database.backup`. A directory's `host` must be a control plane node.
     ///
     /// Default: none
-    /// See: docs/kubernetes.md#back-up-and-restore-kubernetes
+    /// See: docs/deploy/kubernetes.md#back-up-and-restore-kubernetes
     pub backup: Option<At<Snapshots>>,
 }
 

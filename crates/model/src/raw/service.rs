@@ -53,14 +53,14 @@ pub(crate) struct Service {
     ///
     /// Default: none
     /// Example: `{ user: rainbond, passwordFrom: { env: HUB } }`
-    /// See: docs/platforms.md#generate-the-configuration-and-run-the-installer
+    /// See: docs/platforms/overview.md#generate-the-configuration-and-run-the-installer
     pub account: Option<At<ServiceAccount>>,
     /// Capability that depends on the service: `control`, `coordination`, `database`, `reads`, `ingress`, `artifacts`,
     /// `storage`, `export` or `workloads`.
     ///
     /// Default: `control`; required for one that is only calculated
     /// Example: `artifacts`
-    /// See: docs/monitoring.md#capabilities
+    /// See: docs/operate/monitoring.md#capabilities
     #[schemars(with = "Option<Capability>")]
     pub capability: Option<At<String>>,
     /// Runtime settings.
@@ -71,7 +71,7 @@ pub(crate) struct Service {
     ///
     /// Default: none
     /// Example: `10.88.0.105`
-    /// See: docs/services.md#run-a-singleton-active-passive-service
+    /// See: docs/deploy/services.md#run-a-singleton-active-passive-service
     pub vip: Option<At<String>>,
     /// TCP listening ports, in addition to those in `publish` and `health`.
     ///
@@ -187,7 +187,7 @@ pub(crate) struct Run {
     ///
     /// Default: none
     /// Example: `{ /etc/web.conf: "debug = 0", /opt/web: { source: dist } }`
-    /// See: docs/services.md#upload-local-files-and-directories
+    /// See: docs/deploy/services.md#upload-local-files-and-directories
     #[serde(default, rename = "files")]
     #[schemars(with = "BTreeMap<String, OrText<FileSource>>")]
     pub file_entries: BTreeMap<String, FileEntry>,
@@ -220,7 +220,7 @@ pub(crate) struct Run {
     ///
     /// Default: chosen once for the cluster
     /// Example: `61000`
-    /// See: docs/services.md#fix-mismatched-service-uids
+    /// See: docs/deploy/services.md#fix-mismatched-service-uids
     #[schemars(range(min = 100, max = 2_147_483_647))]
     pub uid: Option<At<i64>>,
     /// Time zone of the service.
@@ -246,20 +246,20 @@ pub(crate) struct Run {
     ///
     /// Default: none
     /// Example: `8081`
-    /// See: docs/services.md#update-with-zero-downtime
+    /// See: docs/deploy/services.md#update-with-zero-downtime
     #[schemars(range(min = 1, max = 65535))]
     pub spare_port: Option<At<i64>>,
     /// Makes the service depend on, and wait for, the shared storage.
     ///
     /// Default: `true` for a container with a volume there, else `false`
     /// Example: `true`
-    /// See: docs/storage.md#mount-the-storage-and-use-it-from-a-service
+    /// See: docs/deploy/storage.md#mount-the-storage-and-use-it-from-a-service
     pub storage: Option<At<bool>>,
     /// Runs a singleton (active-passive) service on one host at a time; requires shared storage.
     ///
     /// Default: `false`
     /// Example: `true`
-    /// See: docs/services.md#run-a-singleton-active-passive-service
+    /// See: docs/deploy/services.md#run-a-singleton-active-passive-service
     pub once: Option<At<bool>>,
     /// Alias of the service's `ports`.
     pub ports: Option<At<Vec<At<OrText<Port>>>>>,
@@ -467,7 +467,7 @@ pub(crate) struct Route {
     ///
     /// Default: no TLS
     /// Example: `{ serverName: web.internal }`
-    /// See: docs/services.md#encrypt-traffic-to-the-instances
+    /// See: docs/deploy/services.md#encrypt-traffic-to-the-instances
     pub backend_tls: Option<At<BackendTls>>,
 }
 

@@ -17,7 +17,7 @@ pub(crate) struct Storage {
     /// One NFS server on the only storage host; tolerates no failure.
     ///
     /// Example: `{}`
-    /// See: docs/storage.md#deploy-a-single-nfs-server
+    /// See: docs/deploy/storage.md#deploy-a-single-nfs-server
     pub nfs: Option<At<Nfs>>,
     /// Externally managed NFS server or NAS.
     pub external: Option<At<ExternalStorage>>,
@@ -32,7 +32,7 @@ pub(crate) struct Storage {
     ///
     /// Default: `false`
     /// Example: `true`
-    /// See: docs/backups.md#back-up-and-restore-shared-files
+    /// See: docs/recover/backups.md#back-up-and-restore-shared-files
     pub backup: Option<At<FilesBackup>>,
     /// NFSv4 export of the GlusterFS directory `nfs`, which fails over with its virtual IP.
     ///
@@ -47,7 +47,7 @@ pub(crate) struct OwnExport {
     /// The address of the NFS export of GlusterFS.
     ///
     /// Example: `10.88.0.106`
-    /// See: docs/storage.md#export-the-volume-over-nfs
+    /// See: docs/deploy/storage.md#export-the-volume-over-nfs
     pub vip: At<String>,
     /// Hosts that may serve the export; they must mount the storage.
     ///
@@ -75,7 +75,7 @@ pub(crate) struct Glusterfs {
     ///
     /// Default: chosen by Quorate
     /// Example: `[node3]`
-    /// See: docs/storage.md#choose-the-replica-count
+    /// See: docs/deploy/storage.md#choose-the-replica-count
     pub arbiters: Option<At<Vec<At<String>>>>,
     /// Brick directory on each host.
     ///
@@ -91,7 +91,7 @@ pub(crate) struct Glusterfs {
     ///
     /// Default: `true`
     /// Example: `false`
-    /// See: docs/storage.md#control-access-to-the-bricks
+    /// See: docs/deploy/storage.md#control-access-to-the-bricks
     pub tls: Option<At<bool>>,
 }
 
@@ -107,7 +107,7 @@ pub(crate) struct ExternalStorage {
     ///
     /// Default: none: the server is used only in calculations
     /// Example: `/data`
-    /// See: docs/storage.md#use-an-existing-nfs-server
+    /// See: docs/deploy/storage.md#use-an-existing-nfs-server
     pub export: Option<At<String>>,
     /// NFS version: `3`, `4.0`, `4.1`, `4.2`.
     ///

@@ -65,7 +65,7 @@ async fn recovery_advice_suggests_the_surviving_host_in_both_languages() {
 async fn a_survivor_without_a_database_is_not_offered_for_recovery() {
     let file = include_str!("../../../../examples/galera-arbitrator.yaml");
     let status = status(Scenario::new(file, &["node1", "node2"]), "en").await;
-    assert!(status.advice.last().unwrap().text.contains("docs/total-loss.md"), "{:#?}", status.advice);
+    assert!(status.advice.last().unwrap().text.contains("docs/recover/total-loss.md"), "{:#?}", status.advice);
     assert!(status.advice.iter().flat_map(|it| &it.commands).all(|command| !command.contains("--recover-with")));
 }
 

@@ -44,7 +44,7 @@ note-bundle-upstream-unlisted = the release's checksum file does not list { $fil
 note-kubernetes-containerd-newer = the engine image would downgrade containerd from { $has } to { $comes }, which may be unable to read the existing data. Build the image without `--for` to keep the host's containerd, or with `--release trixie` for containerd 1.7
 note-kubernetes-containerd = Kubernetes { $version } requires containerd { $needs }, but this host has or would install { $has }: the kubelet would not start. Select a compatible containerd in `platform.upstream`, or choose another Kubernetes version
 note-kubernetes-skew = cannot change Kubernetes to { $version }: { $why ->
-        [back] all control plane nodes run 1.{ $runs } or later, and minor versions cannot be downgraded. Set 1.{ $runs } again, or see “Roll back an upgrade” in docs/kubernetes.md
+        [back] all control plane nodes run 1.{ $runs } or later, and minor versions cannot be downgraded. Set 1.{ $runs } again, or see “Roll back an upgrade” in docs/deploy/kubernetes.md
         [jump] a control plane node runs 1.{ $runs }, and minor versions cannot be skipped. Upgrade to 1.{ $next } first
         [absent] { $hosts } would return with an API server older than the kubelets. Bring it online, or replace it before you change the version
         [new] { $hosts } would join the control plane while other nodes still run 1.{ $runs }. Add it with the current version, then upgrade
@@ -60,7 +60,7 @@ note-kubernetes-pod-crashed = { $pod } exits at startup: { $said }
 note-kubernetes-mount-missing = { $path } is listed in `mounts`, but does not exist on this node. Create it on every control plane node, then run `quorate apply` again
 note-rollback-control-plane = { $why }. Restored the previous control plane configuration, and this node is ready again. Correct the cluster file, then run `quorate apply` again
 note-rollback-control-plane-failed = { $why }. Restored the previous control plane configuration, but this node did not recover: { $error }. Check `journalctl -u kubelet` and /var/log/pods, then run `quorate apply` again
-note-plan-kubernetes-secure-defaults = Kubernetes gets secure defaults: Secrets are encrypted at rest, profiling is disabled, an audit log is written unless you disable it, and from 1.32 anonymous clients can reach only the health endpoints. The control plane restarts twice, one node at a time. All Secrets are then rewritten and etcd is defragmented. Existing snapshots still contain plaintext Secrets. See docs/kubernetes-security.md
+note-plan-kubernetes-secure-defaults = Kubernetes gets secure defaults: Secrets are encrypted at rest, profiling is disabled, an audit log is written unless you disable it, and from 1.32 anonymous clients can reach only the health endpoints. The control plane restarts twice, one node at a time. All Secrets are then rewritten and etcd is defragmented. Existing snapshots still contain plaintext Secrets. See docs/deploy/kubernetes-security.md
 note-plan-kubernetes-encryption = Not all Kubernetes Secrets are encrypted with the current key yet. This run restarts the control plane where necessary, one node at a time, rewrites all Secrets and defragments etcd
 note-plan-kubernetes-encryption-waits = Kubernetes Secrets cannot be encrypted with the current key while { $hosts } is unreachable. Bring it online or replace it, then run `quorate apply` again
 note-kubernetes-key-missing = an encryption key is missing from { $path }. Run `quorate apply` without selecting hosts or components
@@ -148,8 +148,8 @@ note-kubernetes-restore-again = interrupted before the snapshot's CAs and encryp
 note-kubernetes-renamed = { $was } is a Kubernetes node, and nodes cannot be renamed. Restore that name in the cluster file. To change it, run `quorate node remove { $was }` and add the host again
 component-kube-snapshots = Kubernetes snapshots
 check-pod = pod scheduling
-watch-kubernetes-quota = the etcd that stores Kubernetes data has used 80 % of its quota and will reject all writes at 100 %. See “etcd is full” in docs/troubleshooting.md
-note-kubernetes-quota = the etcd that stores Kubernetes data has used { $size } of { $quota } MiB and will reject all writes when full. Delete unneeded objects and defragment it: see “etcd is full” in docs/troubleshooting.md
+watch-kubernetes-quota = the etcd that stores Kubernetes data has used 80 % of its quota and will reject all writes at 100 %. See “etcd is full” in docs/recover/troubleshooting.md
+note-kubernetes-quota = the etcd that stores Kubernetes data has used { $size } of { $quota } MiB and will reject all writes when full. Delete unneeded objects and defragment it: see “etcd is full” in docs/recover/troubleshooting.md
 note-kubernetes-shares = Kubernetes shares the cluster's etcd. If Kubernetes fills it, the database cannot fail over. Every cluster certificate also grants access to all Kubernetes data, and root on every host, the agent and MariaDB each hold one. `etcd: own` avoids both risks, but cannot be selected after deployment
 note-kubernetes-kubelet-silent = the kubelet is unhealthy ({ $said }): existing pods keep running, but this node cannot start new ones. Check `journalctl -u kubelet`, then run `quorate apply`
 note-kubernetes-unscheduled = a test pod was not scheduled ({ $said }), so terminated pods are not being replaced. This is normal for up to 30 s after a control plane node fails; otherwise check `kubectl get nodes` and the scheduler logs under /var/log/pods
@@ -168,7 +168,7 @@ note-kubernetes-kubeconfigs-ended = Existing kubeconfigs no longer work. Create 
 note-kubernetes-left-drained = this node was drained for an upgrade and is still cordoned. If the upgrade is no longer running, resume it with `quorate apply`
 check-dns = CoreDNS is ready
 check-network = pod network and DNS
-note-kubernetes-pods-firewalled = pod traffic between this node and other nodes fails, and { $by } blocks { $what }. Any listed ports and IP-in-IP depend on the network plugin: see “Choose a network plugin” in docs/kubernetes.md. Allow the traffic with these commands, or set `firewall: managed` and run `quorate apply`
+note-kubernetes-pods-firewalled = pod traffic between this node and other nodes fails, and { $by } blocks { $what }. Any listed ports and IP-in-IP depend on the network plugin: see “Choose a network plugin” in docs/deploy/kubernetes.md. Allow the traffic with these commands, or set `firewall: managed` and run `quorate apply`
 note-kubernetes-pods-isolated = pod traffic between this node and all other nodes fails. Check its network plugin, routes and firewall, and any security groups or source address checks between the nodes
 note-kubernetes-pods-unreachable = pods on this node cannot reach pods on { $peers }. Check the network plugin, routes and firewalls of these nodes, and any security groups between them
 note-kubernetes-pods-no-dns = pods on this node cannot resolve service names, although CoreDNS is ready. Check that UDP port 53 is allowed, and the logs of kube-proxy and CoreDNS (`kubectl -n kube-system logs -l k8s-app=kube-dns`)
@@ -198,11 +198,11 @@ note-plan-kubernetes-failover = { $seconds ->
         [default] Pod failover returns to the Kubernetes default of about six minutes.
        *[other] The pods of a lost node will be replaced within { $seconds } s.
     } Existing pods keep their current tolerations until they are recreated, for example with `kubectl rollout restart`
-note-kubernetes-volumes-unfenced = The ReadWriteOnce volumes of these claims are from an earlier release and are not fenced: { $claims }. When the pods of an unreachable node are replaced, two pods can write to the same volume, and a short `failoverSeconds` makes this more likely. See “Convert an unfenced volume” in docs/kubernetes.md
+note-kubernetes-volumes-unfenced = The ReadWriteOnce volumes of these claims are from an earlier release and are not fenced: { $claims }. When the pods of an unreachable node are replaced, two pods can write to the same volume, and a short `failoverSeconds` makes this more likely. See “Convert an unfenced volume” in docs/deploy/kubernetes.md
 note-kubernetes-export-stays = cannot change the export: Kubernetes volumes are stored on { $was }, and running pods would keep writing there. First keep that export, remove `storageClass` and apply. Then stop those pods, copy the files, set the new export and restore `storageClass`
 note-kubernetes-volumes-stay = Kubernetes volumes are stored under { $was }, so all nodes must keep mounting the shared storage there. To move it, first keep `mounts` unchanged, remove `storageClass` and apply. Then delete the claims and PersistentVolumes (their directories are kept) and change the mounts
 note-kubernetes-volumes-there = the cluster file does not mount the shared storage at { $path } on all nodes, so pods would write these volumes to local disks: { $volumes }. Keep the mount, or first delete the claims and volumes (`kubectl delete pv`); their directories are kept
-note-plan-kubernetes-firewall = `firewall: managed` will also allow pod traffic: { $what }. NodePorts and host ports of pods then become reachable from any address, and pods can reach every port of their nodes. To prevent this, remove `firewall: managed` and maintain the rules yourself: see “Open firewall ports” in docs/install.md
+note-plan-kubernetes-firewall = `firewall: managed` will also allow pod traffic: { $what }. NodePorts and host ports of pods then become reachable from any address, and pods can reach every port of their nodes. To prevent this, remove `firewall: managed` and maintain the rules yourself: see “Open firewall ports” in docs/get-started/install.md
 note-kubernetes-restore-volumes = Containers with a fenced ReadWriteOnce volume will be stopped until the restore is complete, because it also resets which node holds each volume. The files in the volumes are not restored
 note-kubernetes-restore-unreachable = Continue only if these unreachable nodes are powered off: { $hosts }. Their pods cannot be stopped, and the restore can give their volumes to other nodes. Two pods could then write to the same volume and corrupt it
 note-plan-kubernetes-class-goes = storage class { $class } will be removed. Existing volumes are kept, but new claims get no volume, including those of a StatefulSet that scales up

@@ -44,7 +44,7 @@ note-bundle-upstream-unlisted = 该版本的校验和文件中没有 { $file }�
 note-kubernetes-containerd-newer = 此主机上是 containerd { $has }，镜像中的 { $comes } 将取代它，且可能无法读取它的数据。构建镜像时不加 `--for` 可保留主机自己的版本；加 `--release trixie` 则镜像带有 containerd 1.7
 note-kubernetes-containerd = Kubernetes { $version } 需要 containerd { $needs }，而此主机已有或将要安装的是 { $has }：它的 kubelet 将无法启动。请在 `platform.upstream` 中选择兼容的 containerd，或改用其他版本的 Kubernetes
 note-kubernetes-skew = Kubernetes 现在不能变更到 { $version }：{ $why ->
-    [back] 所有控制平面节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/kubernetes.md 中的“回退升级”
+    [back] 所有控制平面节点都已运行 1.{ $runs } 或更高版本，数据无法回退到更早的次版本。请改回 1.{ $runs }；或参见 docs/zh-CN/deploy/kubernetes.md 中的“回退升级”
     [jump] 有控制平面节点运行 1.{ $runs }，次版本不能跳过。请先应用 1.{ $next } 的某个版本
     [absent] { $hosts } 恢复后，其 API 服务器会比各 kubelet 旧。请先恢复它，或在文件中写回原版本后替换它
     [new] { $hosts } 会在其他控制平面节点仍运行 1.{ $runs } 时加入。请先以原版本添加它，然后再升级
@@ -60,7 +60,7 @@ note-kubernetes-pod-crashed = { $pod } 启动时退出：{ $said }
 note-kubernetes-mount-missing = `mounts` 中的 { $path } 在此节点上不存在。请在每台控制平面节点上创建它，然后再次运行 `quorate apply`
 note-rollback-control-plane = { $why }。已恢复之前的控制平面配置，此节点已重新就绪。请修正集群文件，然后再次运行 `quorate apply`
 note-rollback-control-plane-failed = { $why }。已恢复之前的控制平面配置，但此节点仍未就绪：{ $error }。请查看 `journalctl -u kubelet` 和 /var/log/pods，然后再次运行 `quorate apply`
-note-plan-kubernetes-secure-defaults = Kubernetes 将启用安全默认设置：静态加密 Secret，关闭性能分析，写入审计日志（除非已禁用）；从 1.32 起，匿名客户端只能访问健康检查端点。控制平面滚动重启两次，之后重写所有 Secret 并整理 etcd 碎片。已有快照中的 Secret 仍是明文。参见 docs/zh-CN/kubernetes-security.md
+note-plan-kubernetes-secure-defaults = Kubernetes 将启用安全默认设置：静态加密 Secret，关闭性能分析，写入审计日志（除非已禁用）；从 1.32 起，匿名客户端只能访问健康检查端点。控制平面滚动重启两次，之后重写所有 Secret 并整理 etcd 碎片。已有快照中的 Secret 仍是明文。参见 docs/zh-CN/deploy/kubernetes-security.md
 note-plan-kubernetes-encryption = 部分 Kubernetes Secret 尚未使用当前密钥加密。本次运行会按需滚动重启控制平面，重写所有 Secret 并整理 etcd 碎片
 note-plan-kubernetes-encryption-waits = { $hosts } 不可达，暂时无法使用当前密钥加密 Kubernetes Secret。请恢复或替换该主机，然后再次运行 `quorate apply`
 note-kubernetes-key-missing = { $path } 中缺少加密密钥。请运行 `quorate apply`，不要指定主机或组件
@@ -148,8 +148,8 @@ note-kubernetes-restore-again = 在启用快照的 CA 和加密密钥之前已�
 note-kubernetes-renamed = { $was } 是 Kubernetes 节点，而节点不能改名。请在文件中改回该名称；如需其他名称，请运行 `quorate node remove { $was }`，然后重新添加这台主机
 component-kube-snapshots = Kubernetes 快照
 check-pod = Pod 调度
-watch-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用去配额的 80 %，用满后将拒绝一切写入：见 docs/zh-CN/troubleshooting.md 中的“etcd 写满时”
-note-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用 { $size } MiB，配额为 { $quota } MiB，用满后将拒绝一切写入：请按 docs/zh-CN/troubleshooting.md 中“etcd 写满时”的说明删除占用空间的内容并整理碎片
+watch-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用去配额的 80 %，用满后将拒绝一切写入：见 docs/zh-CN/recover/troubleshooting.md 中的“etcd 写满时”
+note-kubernetes-quota = 存放 Kubernetes 数据的 etcd 已用 { $size } MiB，配额为 { $quota } MiB，用满后将拒绝一切写入：请按 docs/zh-CN/recover/troubleshooting.md 中“etcd 写满时”的说明删除占用空间的内容并整理碎片
 note-kubernetes-shares = Kubernetes 与集群共用 etcd：它若写满 etcd，数据库就无法故障切换；而且集群的任何证书都能访问 Kubernetes 的全部内容。每台主机的 root 以及 agent 和 MariaDB 的账号都持有这样的证书。`etcd: own` 没有这两种风险，但部署后无法改用
 note-kubernetes-kubelet-silent = kubelet 不健康（{ $said }）：此节点不会启动新的 Pod，正在运行的 Pod 不受影响。请查看 `journalctl -u kubelet`，并运行 `quorate apply`
 note-kubernetes-unscheduled = 新的 Pod 没有分配到节点（{ $said }），因此结束的 Pod 不会被替换。丢失一台控制平面节点后，这种情况会在半分钟内消失；否则请查看 `kubectl get nodes` 以及 /var/log/pods 下调度器的日志
@@ -168,7 +168,7 @@ note-kubernetes-kubeconfigs-ended = 以前的 kubeconfig 现在会被拒绝：�
 note-kubernetes-left-drained = 此节点因升级被排空，仍处于禁止调度状态。若升级已中断，请运行 `quorate apply` 继续
 check-dns = CoreDNS 已就绪
 check-network = Pod 网络和 DNS
-note-kubernetes-pods-firewalled = 本节点与其他节点之间的 Pod 流量不通，且 { $by } 拒绝了 { $what }。其中如有端口或 IP-in-IP，是否需要取决于网络插件：见 docs/zh-CN/kubernetes.md 的“选择网络插件”。请用以下命令放行，或设置 `firewall: managed` 后运行 `quorate apply`
+note-kubernetes-pods-firewalled = 本节点与其他节点之间的 Pod 流量不通，且 { $by } 拒绝了 { $what }。其中如有端口或 IP-in-IP，是否需要取决于网络插件：见 docs/zh-CN/deploy/kubernetes.md 的“选择网络插件”。请用以下命令放行，或设置 `firewall: managed` 后运行 `quorate apply`
 note-kubernetes-pods-isolated = 本节点与所有其他节点之间的 Pod 流量不通。请检查它的网络插件、路由和防火墙，以及节点之间的安全组和源地址检查
 note-kubernetes-pods-unreachable = 本节点的 Pod 无法访问 { $peers } 上的 Pod。请检查这些节点的网络插件、路由和防火墙，以及它们之间的安全组
 note-kubernetes-pods-no-dns = CoreDNS 已就绪，但本节点的 Pod 无法解析服务名。请确认已放行 UDP 53 端口，并查看 kube-proxy 和 CoreDNS 的日志（`kubectl -n kube-system logs -l k8s-app=kube-dns`）
@@ -198,11 +198,11 @@ note-plan-kubernetes-failover = { $seconds ->
         [default] Pod 故障切换时间将恢复为 Kubernetes 的默认值，约六分钟。
        *[other] 故障节点上的 Pod 将在 { $seconds } 秒内被替换。
     }现有 Pod 在重建（例如 `kubectl rollout restart`）之前保留当前的容忍度
-note-kubernetes-volumes-unfenced = 以下卷声明的 ReadWriteOnce 卷由早期版本创建，不受隔离保护：{ $claims }。不可达节点上的 Pod 被替换时，两个 Pod 可能同时写入同一个卷；`failoverSeconds` 越短，风险越大。见 docs/zh-CN/kubernetes.md 的“转换未受隔离保护的卷”
+note-kubernetes-volumes-unfenced = 以下卷声明的 ReadWriteOnce 卷由早期版本创建，不受隔离保护：{ $claims }。不可达节点上的 Pod 被替换时，两个 Pod 可能同时写入同一个卷；`failoverSeconds` 越短，风险越大。见 docs/zh-CN/deploy/kubernetes.md 的“转换未受隔离保护的卷”
 note-kubernetes-export-stays = Kubernetes 的卷位于 { $was }，正在运行的 Pod 会继续写入那里。请先保留该导出、删除 `storageClass` 并执行 apply；停止这些 Pod 并复制文件；然后添加新的导出，再写回 `storageClass`
 note-kubernetes-volumes-stay = Kubernetes 的卷位于 { $was } 之下，因此所有节点必须继续把共享存储挂载在那里。要移动它，请先照此保留 `mounts`、删除 `storageClass` 并执行 apply；再删除各卷的卷声明和 PersistentVolume（目录会保留）；然后修改挂载
 note-kubernetes-volumes-there = 以下卷位于 { $path } 之下，而文件没有让所有节点把共享存储挂载在那里，Pod 会因此写到各节点的本地磁盘上：{ $volumes }。请保留该挂载，或先删除它们的卷声明和这些卷（`kubectl delete pv`）；目录会保留
-note-plan-kubernetes-firewall = `firewall: managed` 还将放行 Pod 流量：{ $what }。此后任何地址都能访问 NodePort 和 Pod 的主机端口，Pod 也能访问节点的所有端口。如需避免，请删除 `firewall: managed` 并自行维护规则：见 docs/zh-CN/install.md 的“放行防火墙端口”
+note-plan-kubernetes-firewall = `firewall: managed` 还将放行 Pod 流量：{ $what }。此后任何地址都能访问 NodePort 和 Pod 的主机端口，Pod 也能访问节点的所有端口。如需避免，请删除 `firewall: managed` 并自行维护规则：见 docs/zh-CN/get-started/install.md 的“放行防火墙端口”
 note-kubernetes-restore-volumes = 恢复会重置各卷的持有节点，因此使用受隔离保护的 ReadWriteOnce 卷的容器将停止运行，直到恢复完成。卷中的文件不会恢复
 note-kubernetes-restore-unreachable = 请确认以下不可达的节点已关机后再继续：{ $hosts }。它们的 Pod 无法停止，而恢复可能把它们的卷交给其他节点，导致两个 Pod 同时写入同一个卷并损坏数据
 note-plan-kubernetes-class-goes = 存储类 { $class } 将被删除。它的卷保留；新的卷声明无法绑定存储卷，StatefulSet 扩容时的卷声明也是如此

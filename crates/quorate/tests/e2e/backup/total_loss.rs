@@ -1,4 +1,4 @@
-//! Recovery from the loss of all hosts. The commands of `docs/total-loss.md` run verbatim on new hosts, using only the
+//! Recovery from the loss of all hosts. The commands of `docs/recover/total-loss.md` run verbatim on new hosts, using only the
 //! files that the page says to keep.
 
 use std::path::Path;
@@ -10,8 +10,8 @@ use crate::messages::{Says, msg};
 use crate::support::{CommandOutput, Demo, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
-const PAGE: &str = include_str!("../../../../../docs/total-loss.md");
-const CHINESE_PAGE: &str = include_str!("../../../../../docs/zh-CN/total-loss.md");
+const PAGE: &str = include_str!("../../../../../docs/recover/total-loss.md");
+const CHINESE_PAGE: &str = include_str!("../../../../../docs/zh-CN/recover/total-loss.md");
 /// Example values on the page.
 const BACKUP: &str = "20261120T023000Z-node3";
 const RECOVERY_TIME: &str = "2026-11-20 14:05:00";

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{DESTROY, STAGES};
 
 /// Generated from the binary, and compared with it by `make test`.
-const REFERENCE: &str = include_str!("../../../../../docs/cli.md");
+const REFERENCE: &str = include_str!("../../../../../docs/reference/cli.md");
 /// Every command that opens SSH connections has this option.
 const SSH_OPTION: &str = "--accept-new-host-keys";
 

@@ -18,7 +18,7 @@ note-preflight-flush-slow = a disk flush in { $directory } takes { $milliseconds
 note-preflight-flush-replica-disk = a disk flush in { $directory } takes { $milliseconds } ms, so one client can commit at most about { $rate } transactions per second. Concurrent clients share flushes. Mount a faster disk there. `durability: replicaMemory` allows about { $faster }, but loses recent writes if the replica loses power and the primary is also lost
 note-preflight-flush-one-applier = a disk flush in { $directory } takes { $milliseconds } ms, so with one applier thread the whole cluster can commit at most about { $rate } transactions per second, with any number of clients. Mount a faster disk there, or { $cause ->
         [key] raise or remove `applierThreads` under `database.galera`
-       *[default] see “Parallel appliers” in docs/database.md
+       *[default] see “Parallel appliers” in docs/deploy/database.md
     }
 db-single = single server, without replication or failover
 db-external = external database at { $address }; Quorate checks only that it accepts writes

@@ -18,7 +18,7 @@ note-preflight-flush-slow = { $directory } 的一次刷盘需要 { $milliseconds
 note-preflight-flush-replica-disk = { $directory } 的一次刷盘需要 { $milliseconds } 毫秒，因此单个客户端每秒最多提交约 { $rate } 个事务。并发客户端可共用刷盘。请在该目录挂载更快的磁盘。`durability: replicaMemory` 可达到约 { $faster } 个，但如果从库断电且主库也丢失，会丢失最近的写入
 note-preflight-flush-one-applier = { $directory } 的一次刷盘需要 { $milliseconds } 毫秒，而应用线程只有一个，因此无论有多少客户端，整个集群每秒最多提交约 { $rate } 个事务。请在该目录挂载更快的磁盘，或{ $cause ->
         [key] 调高或删除 `database.galera` 下的 `applierThreads`
-       *[default] 参见 docs/zh-CN/database.md 中的“并行应用线程”
+       *[default] 参见 docs/zh-CN/deploy/database.md 中的“并行应用线程”
     }
 db-single = 单机数据库，没有复制和故障切换
 db-external = 外部数据库 { $address }；Quorate 只检查它是否接受写入
