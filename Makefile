@@ -6,7 +6,7 @@ CARGO ?= cargo
 # For the tests of the web console.
 BROWSER_PACKAGES := chromium fonts-noto-cjk
 
-.PHONY: protocol help build host-binaries web package docs docs-generate deps demo test suites proof kubernetes bench check-macos lint lint-text fuzz kill-walk soak clean-labs
+.PHONY: protocol help build host-binaries web package release sign docs docs-generate deps demo test suites proof kubernetes bench check-macos lint lint-text fuzz kill-walk soak clean-labs
 
 help: ## Show the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 15
@@ -22,6 +22,12 @@ web: ## Rebuild the console's embedded front end from web/; needs Node.js
 
 package: build $(if $(ARCH),host-binaries) ## A tarball, a .deb and an RPM for ARCH (this machine's), in target/package
 	ARCH='$(ARCH)' scripts/package
+
+release: ## All files of a release, for both architectures, in target/dist; SIGNING_KEY=ID also signs them
+	CARGO='$(CARGO)' scripts/release
+
+sign: ## Sign the checksums of the release in DIST (target/dist) with the GnuPG key SIGNING_KEY
+	scripts/sign '$(DIST)'
 
 docs: ## The manual as a searchable offline site, in target/docs
 	scripts/docs

@@ -95,6 +95,8 @@ fn the_deb_package_alone_suffices_to_deploy_a_cluster() {
     demo.sh("node2", &format!("sed -i 's,keyFile:.*,keyFile: /root/{},' /root/cluster.yaml", name(&key)));
     let output = demo.sh("node2", "quorate apply --yes --accept-new-host-keys /root/cluster.yaml 2>&1");
     assert!(demo.unresponsive_endpoints(&demo.cluster()).is_empty(), "{output}");
+    demo.sh("node2", "quorate schema | cmp - /usr/share/quorate/cluster.schema.json");
+    demo.sh("node2", "grep '^glibc ' /usr/share/quorate/THIRD-PARTY-NOTICES.txt");
     demo.sh("node2", "quorate survive /usr/share/quorate/examples/three-node.yaml");
     // Like many minimal systems, lab hosts do not install documentation.
     let files = demo.sh("node2", "dpkg --listfiles quorate");
