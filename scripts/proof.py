@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Runs every case of every test, a long soak and a long fuzz, and reports the commit at which each last passed.
 
-Results are kept per test in target/proof/results.jsonl. A run skips what has passed on this commit. Settings:
+Results are kept per test. A run skips what has passed on this commit. Settings:
 
   PARTS="A B"   only these parts: quick, a suite's name, bare, downtime, fuzz, soak, installed
   MINUTES=N     start nothing that is expected to end later; 0 only prints the report
+  SINCE=COMMIT  also skip what has passed on this earlier commit or after it
+  RESULTS=FILE  where results are kept, instead of target/proof/results.jsonl
   SHARD=2/4     only the second of four disjoint shares
   HOURS=1       the duration of the soak
   SEED=N        the seed for random inputs; derived from the commit by default
@@ -25,7 +27,11 @@ from proof_ledger import UNKNOWN_SECONDS, Check, Ledger, Result, next_batch, sha
 from suites import DEFINITION, suite_of
 
 ROOT = Path(__file__).resolve().parent.parent
-BATCH_SIZE = 8
+LOGS = Path("target/proof")
+BATCH_SIZE = 24
+"""Two tests run at a time, so one lab is idle at the end of each batch."""
+NEEDS_OTHER_BUILDS = re.compile(r"compatibility|large|emulated.*")
+"""scripts/test builds further binaries for these suites."""
 ENGINE_TESTS = re.compile(r"(deploy|backup|drills|galera::matrix|replication(::failover|::returning)?)::\w+$")
 """These run again on hosts that install nothing."""
 VERDICT = re.compile(r" +(PASS|LEAK|FAIL|FL\+LK|TIMEOUT|SIG(?!INT|TERM|HUP)[A-Z]+)(?: \+ LEAK)? \[ *([0-9.]+)s\] \([^)]*\) +quorate::e2e (\S+)")
@@ -96,17 +102,23 @@ def end_to_end_tests() -> list[str]:
     return [test for test in listed() if test not in ignored]
 
 
+def setup(check: Check) -> str:
+    """Checks with the same setup can run in one command."""
+    is_special = check.part in COMMANDS or check.part == "bare" or NEEDS_OTHER_BUILDS.fullmatch(check.part)
+    return check.part if is_special else "suites"
+
+
 def run(batch: list[Check], ledger: Ledger, commit: str) -> None:
     """Records each test when it ends, so that an interruption loses only the running ones."""
-    part, tests = batch[0].part, {check.name.removeprefix("bare/"): check for check in batch}
+    part, tests = setup(batch[0]), {check.name.removeprefix("bare/"): check for check in batch}
     # CI makes a missing tool a failure. Without the test runner, there would be no results per test.
     settings = {"CI": "true", "CARGO_TERM_COLOR": "never", "FUZZ_SECONDS": os.environ.get("FUZZ_SECONDS") or "600"}
     if part in COMMANDS:
         command = ["bash", "-c", COMMANDS[part]]
-    elif part == "bare":
+    elif part in ("suites", "bare"):
         names = " | ".join(f"test(={test})" for test in tests)
         command = ["scripts/test", "-E", f"binary_id(quorate::e2e) & ({names})"]
-        settings |= {"QUORATE_BARE": "1", "CASES": "all"}
+        settings |= {"CASES": "all"} | ({"QUORATE_BARE": "1"} if part == "bare" else {})
     else:
         command = ["scripts/test"]
         settings |= {"SUITE": part, "TESTS": " ".join(tests)}
@@ -115,9 +127,9 @@ def run(batch: list[Check], ledger: Ledger, commit: str) -> None:
         ledger.add(Result(check.name, commit, os.environ["SEED"], passed, time.time(), round(seconds, 1)))
 
     started = time.monotonic()
-    ledger.path.parent.mkdir(parents=True, exist_ok=True)
+    LOGS.mkdir(parents=True, exist_ok=True)
     with (
-        (ledger.path.parent / f"{commit}-{part}.log").open("a") as log,
+        (LOGS / f"{commit}-{part}.log").open("a") as log,
         subprocess.Popen(command, env=os.environ | settings, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                          text=True, errors="replace") as process,
     ):
@@ -137,10 +149,10 @@ def run(batch: list[Check], ledger: Ledger, commit: str) -> None:
         record(check, part in COMMANDS and process.returncode == 0, time.monotonic() - started)
 
 
-def report(checks: list[Check], ledger: Ledger, commit: str) -> bool:
+def report(checks: list[Check], ledger: Ledger) -> bool:
     """Returns whether there is no failure."""
-    print(f"\nproof: commit {commit}; the results and the output are in {ledger.path.parent}")
-    failures = [check for check in checks if ledger.is_failing(check) or ledger.is_flaky(check, commit)]
+    print(f"\nproof: commit {current_commit(ledger)}; the results are in {ledger.path}, and the output is in {LOGS}")
+    failures = [check for check in checks if ledger.is_failing(check) or ledger.is_flaky(check)]
     for check in sorted(checks, key=lambda check: check in failures):
         last = ledger.last_pass(check)
         state = f"last passed at {last.commit} in {last.seconds:.0f} s" if last else "never passed"
@@ -148,31 +160,49 @@ def report(checks: list[Check], ledger: Ledger, commit: str) -> bool:
             failed = [result for result in ledger.of(check) if not result.passed][-1]
             state = f"FAILED at {failed.commit} with SEED={failed.seed}; {state}"
         print(f"{check.part}: {check.name}: {state}")
-    proven = sum(ledger.is_proven(check, commit) for check in checks)
-    print(f"proof: {proven} of {len(checks)} passed on this commit, {len(failures)} failed")
+    commits = accepted_commits(ledger)
+    proven = sum(ledger.is_proven(check, commits) for check in checks)
+    where = f"{since} or a later commit" if (since := os.environ.get("SINCE")) else "this commit"
+    print(f"proof: {proven} of {len(checks)} passed on {where}, {len(failures)} failed")
     return not failures
 
 
-def current_commit() -> str:
-    return output("git", "rev-parse", "--short=12", "HEAD").strip() + ("+" if output("git", "status", "--porcelain") else "")
+def current_commit(ledger: Ledger) -> str:
+    """Ends with `+` if a file other than the results has uncommitted changes."""
+    results = ledger.path.resolve()
+    exclusion = [f":(exclude,literal){results.relative_to(ROOT)}"] if results.is_relative_to(ROOT) else []
+    changes = output("git", "status", "--porcelain", "--untracked-files=all", "--", ".", *exclusion)
+    return output("git", "rev-parse", "HEAD")[:12] + ("+" if changes else "")
+
+
+def accepted_commits(ledger: Ledger) -> set[str]:
+    """The commits whose results count."""
+    if not (since := os.environ.get("SINCE")):
+        return {commit for commit in [current_commit(ledger)] if not commit.endswith("+")}
+    found = subprocess.run(["git", "merge-base", "--is-ancestor", "--end-of-options", since, "HEAD"], capture_output=True, check=False)
+    if found.returncode:
+        raise UsageError(f"SINCE must name this commit or an earlier one in its history, not '{since}'")
+    commits = output("git", "rev-parse", f"{since}^{{commit}}") + output("git", "rev-list", "--ancestry-path", f"{since}..HEAD")
+    return {commit[:12] for commit in commits.split()}
 
 
 def main() -> int:
     os.chdir(ROOT)
     deadline = time.monotonic() + 60 * number("MINUTES", math.inf)
-    checks, ledger = selected_checks(), Ledger(Path("target/proof/results.jsonl"))
-    os.environ.setdefault("SEED", str(int(current_commit()[:7], 16)))
-    pending = ledger.pending(list(checks), current_commit())
+    ledger = Ledger(Path(os.environ.get("RESULTS") or LOGS / "results.jsonl"))
+    commits, checks = accepted_commits(ledger), selected_checks()
+    os.environ.setdefault("SEED", str(int(current_commit(ledger)[:7], 16)))
+    pending = ledger.pending(list(checks), commits)
     seconds = {check: ledger.expected_seconds(check, checks[check]) for check in pending}
     try:
-        while batch := next_batch(pending, seconds, deadline - time.monotonic(), BATCH_SIZE):
+        while batch := next_batch(pending, seconds, deadline - time.monotonic(), BATCH_SIZE, setup):
             # Each batch builds the work tree as it is now.
-            run(batch, ledger, current_commit())
+            run(batch, ledger, current_commit(ledger))
             pending = [check for check in pending if check not in batch]
     except KeyboardInterrupt:
-        report(list(checks), ledger, current_commit())
+        report(list(checks), ledger)
         return 130
-    return 0 if report(list(checks), ledger, current_commit()) else 1
+    return 0 if report(list(checks), ledger) else 1
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 import json
 import zlib
+from collections.abc import Callable, Collection
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
@@ -60,22 +61,25 @@ class Ledger:
     def is_failing(self, check: Check) -> bool:
         return any(not result.passed for result in self.of(check)[-1:])
 
-    def is_flaky(self, check: Check, commit: str) -> bool:
+    def is_flaky(self, check: Check) -> bool:
         """A test that fails and then passes on the same code still has an unexplained failure."""
-        outcomes = {result.passed for result in self.of(check) if result.commit == commit}
-        return len(outcomes) == 2 and not commit.endswith("+")
+        last = self.last_pass(check)
+        if last is None or last.commit.endswith("+"):
+            return False
+        return any(not result.passed for result in self.of(check) if result.commit == last.commit)
 
-    def is_proven(self, check: Check, commit: str) -> bool:
-        result = self.last_pass(check)
-        return result is not None and result.commit == commit and not commit.endswith("+") and not self.is_failing(check)
+    def is_proven(self, check: Check, commits: Collection[str]) -> bool:
+        """Whether the check's last result is a pass on one of `commits`."""
+        last = self.last_pass(check)
+        return last is not None and last.commit in commits and not self.is_failing(check) and not self.is_flaky(check)
 
-    def pending(self, checks: list[Check], commit: str) -> list[Check]:
+    def pending(self, checks: list[Check], commits: Collection[str]) -> list[Check]:
         """Failed checks come first, and then those that have gone longest without a result."""
 
         def urgency(check: Check) -> tuple[bool, float]:
             return not self.is_failing(check), max((result.ended for result in self.of(check)), default=0)
 
-        return sorted((check for check in checks if not self.is_proven(check, commit)), key=urgency)
+        return sorted((check for check in checks if not self.is_proven(check, commits)), key=urgency)
 
 
 def shard(checks: list[Check], number: int, count: int) -> list[Check]:
@@ -83,11 +87,13 @@ def shard(checks: list[Check], number: int, count: int) -> list[Check]:
     return [check for check in checks if zlib.crc32(check.name.encode()) % count == number - 1]
 
 
-def next_batch(pending: list[Check], seconds: dict[Check, float], budget: float, size: int) -> list[Check]:
-    """The most urgent check that fits the budget, with further ones of its part. They share its setup."""
+def next_batch(
+    pending: list[Check], seconds: dict[Check, float], budget: float, size: int, setup: Callable[[Check], str]
+) -> list[Check]:
+    """The most urgent check that fits the budget, with further ones that need the same setup."""
     batch: list[Check] = []
     for check in pending:
-        if len(batch) < size and seconds[check] <= budget and (not batch or check.part == batch[0].part):
+        if len(batch) < size and seconds[check] <= budget and (not batch or setup(check) == setup(batch[0])):
             batch.append(check)
             budget -= seconds[check]
     return batch
