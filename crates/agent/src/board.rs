@@ -100,6 +100,7 @@ pub struct Board {
     started: Duration,
     host: String,
     cluster: String,
+    pub(crate) build_id: &'static str,
     metrics: Vec<Metric>,
     /// The names of the configured verdicts, other than the database's.
     verdict_names: Vec<String>,
@@ -125,6 +126,7 @@ impl Board {
             started: clock::now(),
             host: host.to_owned(),
             cluster: String::new(),
+            build_id: "",
             metrics: vec![],
             verdict_names: vec![],
             entries: RwLock::default(),
@@ -145,6 +147,11 @@ impl Board {
     #[must_use]
     pub fn with_cluster(self, cluster: &str) -> Self {
         Self { cluster: cluster.to_owned(), ..self }
+    }
+
+    #[must_use]
+    pub fn with_build_id(self, build_id: &'static str) -> Self {
+        Self { build_id, ..self }
     }
 
     /// Sets the metrics that components derive from their probes' readings.

@@ -61,11 +61,11 @@ pub enum Error {
 }
 
 /// Runs the daemon, and blocks until SIGTERM or SIGINT.
-pub fn run(config_path: &Path) -> Result<(), Error> {
+pub fn run(config_path: &Path, build_id: &'static str) -> Result<(), Error> {
     let config = Arc::new(config::load::<Config>(config_path)?);
     let inherited = port::inherited(config.listen);
     let board = Board::new(&config.host).with_cluster(&config.cluster).with_metrics(&config.metrics);
-    let board = Arc::new(board.with_verdicts(config.verdicts.keys().cloned()));
+    let board = Arc::new(board.with_build_id(build_id).with_verdicts(config.verdicts.keys().cloned()));
     if let Some(reserve) = config.reserve.clone() {
         host_database::mariadb::set_reserved_login(reserve);
     }

@@ -23,8 +23,8 @@ pub fn render(board: &Board) -> String {
         all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS).map(|(_, _, round)| round).collect();
     let reports: Vec<&ProbeReport> = fresh.iter().flat_map(|round| &round.reports).collect();
     let mut text = String::new();
-    write_header(&mut text, "quorate_agent_info", "Host name and version of the agent.", "gauge");
-    let labels = [("host", board.host()), ("version", env!("CARGO_PKG_VERSION"))];
+    write_header(&mut text, "quorate_agent_info", "Host name, version and build ID of the agent.", "gauge");
+    let labels = [("host", board.host()), ("version", env!("CARGO_PKG_VERSION")), ("build", board.build_id)];
     write_sample(&mut text, "quorate_agent_info", &labels, 1);
     write_header(&mut text, "quorate_verdict", "Whether this host passes the health check, by verdict.", "gauge");
     for (name, verdict, _) in &all {

@@ -54,7 +54,7 @@ async fn network(State(board): State<Arc<Board>>) -> Response {
 }
 
 async fn healthz(State(board): State<Arc<Board>>) -> Response {
-    Json(json!({ "version": env!("CARGO_PKG_VERSION"), "host": board.host() })).into_response()
+    Json(json!({ "version": env!("CARGO_PKG_VERSION"), "build": board.build_id, "host": board.host() })).into_response()
 }
 
 #[derive(Default, Deserialize)]

@@ -120,7 +120,7 @@ pub use service::{service_packages, stopped as stopped_service, unit as service_
 pub use shared::addresses::{HOSTS_FILE, address as endpoint_address, endpoint_name};
 pub use shared::credentials::agent_certificate;
 pub use shared::ids::{
-    ETCD, FENCE, GLUSTERFS, KUBELET, LEFTOVERS, LINK, MOUNT, RELEASE, SERVICE, TIME, VIP, service_leaf,
+    AGENT, ETCD, FENCE, GLUSTERFS, KUBELET, LEFTOVERS, LINK, MOUNT, RELEASE, SERVICE, TIME, VIP, service_leaf,
 };
 pub use shared::links::link_leaf_for_vip;
 pub use shared::memo::memoized;

@@ -7,8 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use components::reserved::{ETCD_DATA_DIRS, KUBE_ETCD_DATA_DIR};
-use host_system::store::Store;
-use host_system::{Error, lock};
+use host_system::Error;
 use net::kubernetes::Api;
 use secret::Secret;
 use serde_json::{Value, json};
@@ -85,8 +84,6 @@ fn configuration(keyring: &Keyring, write_key: Option<&str>) -> Option<Value> {
 pub(super) fn configure(write_key: Option<&str>) -> Result<BTreeSet<String>, Error> {
     let keys = keyring();
     let text = Secret::new(configuration(&keys, write_key).ok_or_else(missing_key)?.to_string());
-    // An earlier Quorate release would restart the API server without the keys.
-    lock::exclude_earlier_releases(&Store::new(wire::STATE_DIR))?;
     write_if_changed(Path::new(ENCRYPTION_CONFIG), text.expose().as_bytes(), 0o600)?;
     Ok(keys.names())
 }

@@ -42,6 +42,7 @@ pub mod tls;
 pub mod transfer;
 pub mod upstream;
 pub mod validate;
+pub mod version;
 pub mod vip;
 
 pub use error::Error;

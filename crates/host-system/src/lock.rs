@@ -2,8 +2,6 @@
 
 mod file;
 
-pub use file::exclude_earlier_releases;
-
 use serde::{Deserialize, Serialize};
 use wire::lock::LOCK_TTL_MS;
 use wire::{LockGrant, LockHolder, LockRequest, Note, code};
@@ -18,7 +16,7 @@ struct LockState {
     /// The highest token ever seen here.
     token: u64,
     grant: Option<Grant>,
-    /// See [`exclude_earlier_releases`]. Not a field of the file: it selects the file's format.
+    /// See [`file`]. Not a field of the file: it selects the file's format.
     #[serde(skip)]
     restricted: bool,
 }

@@ -3,6 +3,8 @@
 //! All files are under [`wire::STATE_DIR`], readable only by root. They are replaced atomically and synced, so a crash
 //! leaves either the old or the new version.
 
+mod state_file;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -215,13 +217,23 @@ impl Store {
     }
 
     pub fn state(&self) -> Result<Option<ClusterState>, Error> {
-        self.read("state.json")
+        Ok(state_file::load(self)?.map(|(state, _)| state))
+    }
+
+    /// Rewrites a state of an earlier format in the current one.
+    pub(crate) fn migrate_state(&self) -> Result<(), Error> {
+        let _guard = self.lock();
+        match state_file::load(self)? {
+            Some((state, false)) => state_file::save(self, &state),
+            _ => Ok(()),
+        }
     }
 
     /// Stores the state, and archives the revision that it replaces.
     pub fn set_state(&self, state: &ClusterState) -> Result<(), Error> {
+        let _guard = self.lock();
         let replaced = self.state().ok().flatten().filter(|present| present.generation < state.generation);
-        self.write("state.json", state)?;
+        state_file::save(self, state)?;
         // The archive is only for reference: it must not fail a commit, or use disk space that a commit needs.
         let _ = replaced.map(|replaced| self.archive(&replaced.revision()));
         Ok(())
@@ -256,9 +268,7 @@ impl Store {
     pub fn read<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Error> {
         let path = self.root.join(name);
         match fs::read(&path) {
-            Ok(bytes) => serde_json::from_slice(&bytes)
-                .map(Some)
-                .map_err(|e| Error::Other(format!("{} is damaged: {e}", path.display()))),
+            Ok(bytes) => serde_json::from_slice(&bytes).map(Some).map_err(|e| damaged(&path, &e)),
             Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(None),
             Err(e) => Err(Error::File { what: "cannot read", path, source: e }),
         }
@@ -278,6 +288,10 @@ impl Store {
         }
         replace(&path, bytes, 0o600)
     }
+}
+
+fn damaged(path: &Path, error: &serde_json::Error) -> Error {
+    Error::Other(format!("{} is damaged: {error}", path.display()))
 }
 
 /// Replaces a file atomically: writes and syncs a temporary file, renames it, and syncs the directory.
@@ -388,6 +402,18 @@ mod tests {
         fs::write(dir.join(REVISIONS), "").unwrap();
         store.set_state(&state(2)).unwrap();
         assert_eq!(store.state().unwrap(), Some(state(2)));
+        fs::remove_dir_all(dir).unwrap();
+    }
+
+    #[test]
+    fn a_format_1_state_is_migrated_and_then_refused_by_its_readers() {
+        let (dir, store) = store();
+        store.write("state.json", &state(3)).unwrap();
+        assert_eq!(store.state().unwrap(), Some(state(3)));
+        crate::version::record(&store).unwrap();
+        assert_eq!(store.state().unwrap(), Some(state(3)));
+        let refusal = store.read::<ClusterState>("state.json").unwrap_err().to_string();
+        assert!(refusal.contains("needs quorate 0.2.0 or later"), "{refusal}");
         fs::remove_dir_all(dir).unwrap();
     }
 

@@ -10,7 +10,7 @@ use host_system::kernel::memory_mib;
 use host_system::store::Store;
 use host_system::{Error, clock, journal, lock, procfs, progress, sockets};
 use wire::facts::ListeningSocket;
-use wire::{FactQuery, Facts, PROTOCOL};
+use wire::{FactQuery, Facts};
 
 use crate::queries;
 
@@ -31,7 +31,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
             .unwrap_or_default()
     };
     Ok(Facts {
-        protocol: PROTOCOL,
+        version: host_system::version::read(store)?,
         hostname: read_trimmed("/proc/sys/kernel/hostname"),
         machine_id: read_trimmed("/etc/machine-id"),
         boot_id: format!("{}/{}", read_trimmed("/proc/sys/kernel/random/boot_id"), init_start_time()),

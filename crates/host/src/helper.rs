@@ -15,7 +15,7 @@ use std::{fs, thread};
 use host_database::agent;
 use host_system::resources::block;
 use host_system::store::Store;
-use host_system::{Error, history, image, journal, lock, progress, reboot};
+use host_system::{Error, history, image, journal, lock, progress, reboot, version};
 use nix::fcntl::{FcntlArg, fcntl};
 use retry::Retry;
 use wire::database::replication::{AgentReply, AgentRequest};
@@ -156,6 +156,9 @@ fn handle_request(store: &Store, request: Request, connection: &Arc<Connection>)
 }
 
 fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Result<Reply, Error> {
+    if !request.is_read_only() {
+        version::require_may_change(store)?;
+    }
     Ok(match request {
         Request::Ping => Reply::Pong,
         Request::AgentMetrics(agent) => Reply::AgentMetrics(net::probes::http::metrics(agent)),
@@ -196,6 +199,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
                 return Err(Error::Noted(note));
             }
             store.set_state(&state)?;
+            version::record(store)?;
             Reply::Stored
         }
         Request::Kept => {
@@ -229,11 +233,13 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Access(request) => Reply::Access(host_kubernetes::handle_kubeconfig_request(&request)?),
         Request::Begin { token, begun } => {
             lock::check_fencing_token(store, token)?;
+            version::record(store)?;
             progress::record_run_start(store, begun)?;
             Reply::Noted
         }
         Request::End { token, generation } => {
             lock::check_fencing_token(store, token)?;
+            version::record(store)?;
             progress::record_run_end(store, generation)?;
             Reply::Noted
         }

@@ -86,6 +86,7 @@ fn check_lock_bypass(
         (Note::new("lock-skipped").with("hosts", argument("missing")), Note::new("lock-override-slow"))
     };
     match if_locked {
+        _ if refusal.code == wire::version::TOO_OLD => Err(refusal.into()),
         _ if !is_held && 2 * online <= state_hosts.len() => Ok(warning),
         IfLocked::Proceed => Ok(warning),
         IfLocked::Refuse => Err(refusal.into()),

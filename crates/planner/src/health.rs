@@ -99,6 +99,9 @@ pub struct HostHealth {
     /// Its active roles, such as `vip-platform` or `writer`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
+    /// The build ID of its running agent. Agents of Quorate 0.1 report only their version.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub build: Option<String>,
     /// Whether it responds to the operator, but is on the smaller side of a network partition.
     #[serde(skip)]
     pub isolated: bool,
@@ -433,9 +436,15 @@ fn host_health(seen: ClusterReports<'_>, host: &model::Host, component_notes: Ve
         reached,
         state,
         leads: seen.reports.get(&host.name).map(|reports| held_roles(reports)).unwrap_or_default(),
+        build: seen.reports.get(&host.name).and_then(|reports| agent_build(reports)),
         isolated: false,
         notes,
     }
+}
+
+fn agent_build(reports: &[ProbeReport]) -> Option<String> {
+    let mut of_agent = reports.iter().filter(|report| report.component == components::AGENT);
+    of_agent.find_map(|report| report.readings.get("build").or_else(|| report.readings.get("version"))).cloned()
 }
 
 /// A host's active roles as its agent reports them, and the virtual IPs that it holds.

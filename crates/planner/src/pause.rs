@@ -34,7 +34,7 @@ impl<'a> Paused<'a> {
         let mut reports = reports.clone();
         for report in reports.values_mut().flatten() {
             let needs_agent = report.note.as_ref().is_some_and(|note| note.code == "replication-agent-silent");
-            report.ok |= needs_agent || (report.component == "agent" && report.name == "answers");
+            report.ok |= needs_agent || (report.component == components::AGENT && report.name == "answers");
         }
         reports
     }

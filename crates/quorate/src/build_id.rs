@@ -2,7 +2,11 @@
 
 use ssh::{BuildId, HostBinarySearch};
 
-/// `build/build_id.rs` derives the ID from the sources. `scripts/package` also reads this marker.
+/// `build/build_id.rs` derives the ID from the sources.
+pub const ID: &str = env!("QUORATE_EMBEDDED_BUILD_ID");
+/// The output of `--version`, after the program's name.
+pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (build ", env!("QUORATE_EMBEDDED_BUILD_ID"), ")");
+/// Identifies the binary without running it. `scripts/package` also reads this marker.
 const MARKER: &str = concat!("quorate-build-id=", env!("QUORATE_EMBEDDED_BUILD_ID"), ";");
 
 /// The settings for a workflow that connects to hosts.

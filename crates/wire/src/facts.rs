@@ -15,11 +15,14 @@ use crate::lock::LockHolder;
 use crate::maintenance::Maintenance;
 use crate::note::Note;
 use crate::state::{ClusterState, JournalEntry, Progress};
+use crate::version::VersionRecord;
 
 /// A host as observed. Times are the host's own.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Facts {
-    pub protocol: u32,
+    /// `None` on a new host, and on one that only Quorate 0.1 has changed.
+    #[serde(default)]
+    pub version: Option<VersionRecord>,
     pub hostname: String,
     pub machine_id: String,
     pub boot_id: String,

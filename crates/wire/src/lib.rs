@@ -48,6 +48,7 @@ pub mod transfer;
 mod trigger;
 pub mod upload;
 pub mod upstream;
+pub mod version;
 pub mod watchdog;
 
 pub use architecture::{Architecture, ParseArchitectureError};
@@ -72,10 +73,6 @@ pub use query::Query;
 pub use resource::{Change, Comparison, Difference, EtcdChange, GaleraSeed, Resource};
 pub use state::{ClusterState, HostRecord, JournalEntry, Outcome, Progress, StartedRun};
 pub use trigger::{UnitEffect, UnitTrigger};
-
-/// The protocol version. It changes whenever a message changes its meaning. The CLI and the helper are the same binary,
-/// so a mismatch means a stale agent or an unrelated program on the pipe.
-pub const PROTOCOL: u32 = 1;
 
 /// Quorate's state directory on a host. Root only.
 pub const STATE_DIR: &str = "/var/lib/quorate";

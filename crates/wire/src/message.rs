@@ -175,6 +175,52 @@ pub enum Request {
     Ping,
 }
 
+impl Request {
+    /// Whether the request is known to change nothing.
+    ///
+    /// The run lock, the history, caches, temporary files and routine log shipping do not count as changes.
+    pub fn is_read_only(&self) -> bool {
+        use crate::registry::BootstrapRequest::{Catalogue, Look, Uploads};
+        match self {
+            Self::Facts { .. }
+            | Self::Observe { .. }
+            | Self::Validate { .. }
+            | Self::Probe { .. }
+            | Self::Lock(_)
+            | Self::Finish { generation: None, .. }
+            | Self::Kept
+            | Self::History(_)
+            | Self::Revisions
+            | Self::Logs(_)
+            | Self::Residue
+            | Self::Access(crate::AccessRequest::List)
+            | Self::Ping
+            | Self::AgentMetrics(_)
+            | Self::Snapshot(_)
+            | Self::Upload(_)
+            | Self::EnginesHeld { .. }
+            | Self::EnginesExport { .. }
+            | Self::Engines { ahead: true, .. }
+            | Self::Database(AgentRequest::Status {})
+            | Self::Import(ImportRequest::Status | ImportRequest::Check { .. })
+            | Self::Bootstrap(Look | Catalogue(_) | Uploads)
+            | Self::Backup(
+                BackupRequest::Maker
+                | BackupRequest::List
+                | BackupRequest::ListFiles
+                | BackupRequest::VerifyFiles { .. }
+                | BackupRequest::ListSchemas
+                | BackupRequest::ListSets
+                | BackupRequest::Progress
+                | BackupRequest::Search { .. }
+                | BackupRequest::CheckRestore { .. },
+            ) => true,
+            Self::Sql(statement) => statement.text.starts_with("SELECT "),
+            _ => false,
+        }
+    }
+}
+
 /// One step on one host.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -1,7 +1,5 @@
-//! The lock file, whose `Restricted` format keeps earlier releases from changing a host.
-//!
-//! Those releases check no version and ignore unknown fields. However, they read this file before every change, and quote
-//! a value of the wrong type in their error.
+//! The lock file. On hosts with encrypted Secrets, the last build of Quorate 0.1 wrote the `Restricted` format, which the
+//! earlier builds cannot read. A host keeps that format, because its state may not have been migrated yet.
 
 use serde::{Deserialize, Serialize};
 
@@ -41,13 +39,6 @@ pub(super) fn save(store: &Store, lock: LockState) -> Result<(), Error> {
     }
 }
 
-/// Makes earlier releases refuse this host for as long as it belongs to the cluster.
-pub fn exclude_earlier_releases(store: &Store) -> Result<(), Error> {
-    let _guard = store.lock();
-    let lock = load(store)?;
-    if lock.restricted { Ok(()) } else { save(store, LockState { restricted: true, ..lock }) }
-}
-
 #[cfg(test)]
 mod tests {
     use wire::{LockGrant, LockRequest};
@@ -62,7 +53,7 @@ mod tests {
     }
 
     #[test]
-    fn earlier_releases_are_excluded_and_the_lock_is_kept() {
+    fn the_restricted_format_and_its_lock_are_kept() {
         let directory = tempfile::tempdir().unwrap();
         let store = Store::new(directory.path());
         let acquire = |token, run: &str| {
@@ -75,7 +66,8 @@ mod tests {
         assert_eq!(acquire(7, "one"), LockGrant::Granted);
         assert_eq!(earlier().unwrap().unwrap().token, 7);
 
-        exclude_earlier_releases(&store).unwrap();
+        let lock = store.read::<serde_json::Value>(FILE_NAME).unwrap();
+        store.write(FILE_NAME, &serde_json::json!({ "token": UPGRADE_NOTICE, "lock": lock })).unwrap();
         assert!(is_excluded());
         let (token, holder) = read_status(&store).unwrap();
         assert_eq!((token, holder.unwrap().run.as_str()), (7, "one"));

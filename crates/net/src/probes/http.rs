@@ -48,7 +48,7 @@ pub(super) fn probe_agent(address: SocketAddr) -> ProbeResult {
         Ok((200, body)) => {
             let json: serde_json::Value = serde_json::from_str(&body).unwrap_or_default();
             let mut result = ProbeResult::passed();
-            for name in ["version", "host"] {
+            for name in ["version", "build", "host"] {
                 if let Some(value) = json.get(name).and_then(|v| v.as_str()) {
                     result = result.with_reading(name, value);
                 }

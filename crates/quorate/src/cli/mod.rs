@@ -13,7 +13,7 @@ use crate::linux::LabArgs;
 
 /// Plans, deploys, tests and operates a highly available cluster from one file
 #[derive(Debug, Parser)]
-#[command(name = "quorate", version, max_term_width = 100)]
+#[command(name = "quorate", version = crate::build_id::VERSION, max_term_width = 100)]
 #[command(after_help = "Start with `quorate init -o cluster.yaml`; each command suggests the next step.
 Run `quorate help COMMAND` for options and examples.")]
 pub struct Cli {

@@ -106,7 +106,7 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
         HostCommand::UndoFault { id } => Ok(host::faults::run_undo_command(&id)),
         HostCommand::Agent { config } => {
             init_logging();
-            agent::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
+            agent::run(&config, crate::build_id::ID).map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::ImportWorker => {

@@ -43,6 +43,7 @@ mod tests {
                 _ => State::Healthy,
             },
             leads: BTreeSet::new(),
+            build: None,
             isolated: false,
             notes: vec![],
         };

@@ -2,6 +2,7 @@
 
 pub mod availability;
 pub mod backup;
+mod builds;
 pub mod diagnosis;
 pub mod diagnostics;
 pub mod drill;

@@ -229,6 +229,9 @@ pub fn show_with(
     if !groups.is_empty() {
         println!("{DIM}{}{DIM:#}", texts.plain("status-hosts-summarised"));
     }
+    for line in super::builds::describe(&health.hosts, crate::build_id::ID, texts) {
+        println!("{DIM}{line}{DIM:#}");
+    }
     if let Some(host) = possibly_lost(health) {
         println!("{DIM}{}{DIM:#}", texts.get("host-gone-for-good", &[("host", host.to_string())]));
     } else if diagnosis.is_some_and(|diagnosis| !diagnosis.last_resort.is_empty()) {
@@ -306,6 +309,7 @@ mod tests {
             reached: false,
             state: State::Lost,
             leads: BTreeSet::new(),
+            build: None,
             isolated: false,
             notes: vec![Note::new("host-unreachable")],
         };
@@ -334,6 +338,7 @@ mod tests {
             reached,
             state: State::Degraded,
             leads: BTreeSet::new(),
+            build: None,
             isolated: false,
             notes: vec![],
         };

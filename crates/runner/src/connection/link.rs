@@ -14,7 +14,7 @@ use wire::{Envelope, Note, Reply, Request, Resource, StepRequest, code, frame};
 use crate::Error;
 use crate::connection::audit::Audit;
 use crate::connection::call::{self, Call};
-use crate::connection::changes::{self, ChangeTracker};
+use crate::connection::changes::ChangeTracker;
 
 /// Time for the reply to arrive after the host's own limit has expired.
 const REPLY_GRACE: Duration = Duration::from_secs(5);
@@ -131,7 +131,7 @@ impl Link {
 
     /// Like [`Self::call`], but accepts a reply of any type.
     pub async fn request(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
-        if !changes::is_read_only(&request) {
+        if !request.is_read_only() {
             if let Some(changes) = self.inner.changes.get() {
                 changes.record();
             }

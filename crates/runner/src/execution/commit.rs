@@ -21,6 +21,7 @@ use crate::images::selection;
 use crate::observe::facts;
 use crate::state::journal::write_private;
 use crate::state::revision::{BaseRevision, Relation, compare_with_deployed, is_equivalent, newest};
+use crate::state::version;
 
 pub struct DesiredState {
     pub state: ClusterState,
@@ -86,6 +87,7 @@ pub fn resolve_base(
 }
 
 pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<DesiredState, Error> {
+    version::require_may_change(facts)?;
     save_base_if_current(&options.directory, &options.text, newest(facts));
     let author = Some(Author { operator: options.holder.clone(), at_ms: facts::now_ms() });
     let base = read_base(&options.directory);
@@ -123,7 +125,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
             (state, None)
         }
     };
-    let mut notes = Vec::new();
+    let mut notes = Vec::from_iter(version::downgrade_warning(facts));
     // The records of earlier host removals do not apply to the new state.
     state.left.clear();
     state.leaving.clear();

@@ -61,13 +61,15 @@ pub fn next_token(facts: &BTreeMap<HostName, Facts>) -> u64 {
     u64::try_from(now_ms()).unwrap_or(0).max(seen + 1)
 }
 
-/// Fails if another run holds the lock. Call it before every request for the lock: a refused request still leaves its
-/// token on the hosts without a grant, and they would reject the holder's remaining steps.
+/// Fails if this binary is too old for the cluster, or if another run holds the lock. Call it before every request for
+/// the lock: a refused request still leaves its token on the hosts without a grant, and they would reject the holder's
+/// remaining steps.
 pub async fn require_free(
     state_hosts: &[HostName],
     links: &BTreeMap<HostName, Link>,
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<(), Note> {
+    super::version::require_may_change(facts)?;
     if lock_held_error(state_hosts, facts).is_none() {
         return Ok(());
     }

@@ -5,3 +5,4 @@ pub mod lock;
 pub(crate) mod maintenance_list;
 pub(crate) mod progress;
 pub mod revision;
+pub mod version;

@@ -143,7 +143,7 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     assert!(occupied.stderr.contains("--replace"), "{}", occupied.stderr);
     let watched = watch.stop();
     let state: serde_json::Value = serde_json::from_str(&demo.sh("node1", "cat /var/lib/quorate/state.json")).unwrap();
-    let key = state["secrets"]["backup"]["identity"].as_str().unwrap().to_owned();
+    let key = state["state"]["secrets"]["backup"]["identity"].as_str().unwrap().to_owned();
     assert!(watched.saw("--stream=mbstream") && watched.saw("--relay-log=relay"), "the watcher missed a process");
     assert!(!watched.saw(&key), "the key was on a command line or in an environment");
     let grep_key = "grep -rlaF -f - /etc /run /tmp /mnt /var/log /usr/local /root 2>/dev/null || true";

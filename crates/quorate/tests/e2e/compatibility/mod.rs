@@ -2,3 +2,4 @@
 
 pub mod json_and_metrics;
 pub mod released;
+mod version_skew;

@@ -33,6 +33,24 @@ fn deploy(demo: &mut Demo, commit: &str) -> PathBuf {
     current
 }
 
+/// A released binary changes nothing on an upgraded cluster, and asks for a later version.
+pub fn assert_refused_as_too_old(demo: &mut Demo, released: PathBuf) {
+    let fingerprint =
+        "cat /usr/local/lib/quorate/quorate /var/lib/quorate/state.json /var/lib/quorate/lock.json | cksum";
+    let before = demo.sh("node1", fingerprint);
+    let current = demo.use_binary(released);
+    for command in ["apply --yes", "destroy --yes demo", "status", "check --hosts"] {
+        let ended = demo.run(&Vec::from_iter(command.split(' ')));
+        println!("{command}: {}\n{}{}", ended.code, ended.stdout, ended.stderr);
+        assert_ne!(ended.code, 0, "{command}");
+        if command == "check --hosts" {
+            assert!(format!("{}{}", ended.stdout, ended.stderr).contains("quorate 0.2.0"));
+        }
+    }
+    demo.use_binary(current);
+    assert_eq!(demo.sh("node1", fingerprint), before);
+}
+
 /// Applies with the current version while a client writes, then restores a backup of the released one.
 /// Returns the longest gap in the writes.
 fn upgrade_to_current(demo: &mut Demo, current: PathBuf) -> Duration {
@@ -43,7 +61,8 @@ fn upgrade_to_current(demo: &mut Demo, current: PathBuf) -> Duration {
     let units = ["etcd", "mariadb", "haproxy", "keepalived", "nginx"];
     let before = units.map(|unit| running(demo, unit));
 
-    demo.use_binary(current);
+    let released = demo.use_binary(current);
+    assert_eq!(demo.status().json()["hosts"][0]["build"], "0.1.0");
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
     println!("{}", demo.run(&["plan"]).stdout);
     demo.apply().expect(0);
@@ -53,6 +72,7 @@ fn upgrade_to_current(demo: &mut Demo, current: PathBuf) -> Duration {
         let is_announced = announced.iter().any(|key| key.contains(unit));
         assert!(is_announced || running(demo, unit) == before, "{unit} restarted, and the plan has {announced:?}");
     }
+    assert_refused_as_too_old(demo, released);
     demo.assert_plan_is_empty();
     writer.await_writes(20, LIMIT);
     let written = writer.stop();

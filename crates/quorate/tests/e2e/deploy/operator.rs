@@ -29,7 +29,7 @@ impl Demo {
         let mut all = vec![self.password("platform")];
         let state: serde_json::Value =
             serde_json::from_str(&self.sh("node1", "cat /var/lib/quorate/state.json")).unwrap();
-        all.push(state["secrets"]["backup"]["identity"].as_str().unwrap().to_owned());
+        all.push(state["state"]["secrets"]["backup"]["identity"].as_str().unwrap().to_owned());
         for host in HOSTS {
             for key in self.sh(host, "find /etc/quorate -name '*.key'").lines() {
                 // A line from the middle is unique to this key.

@@ -97,7 +97,10 @@ fn secrets(demo: &Demo) -> BTreeMap<String, String> {
         }
     }
     let state: Value = serde_json::from_str(&demo.sh("node1", "cat /var/lib/quorate/state.json")).unwrap();
-    all.insert("the intermediate's key".to_owned(), key_excerpt(state["secrets"]["intermediateKey"].as_str().unwrap()));
+    all.insert(
+        "the intermediate's key".to_owned(),
+        key_excerpt(state["state"]["secrets"]["intermediateKey"].as_str().unwrap()),
+    );
     let root = demo.state().join("quorate/demo/root-ca.key");
     assert_eq!(std::fs::metadata(&root).unwrap().permissions().mode() & 0o7777, 0o600);
     all.insert("the root's key".to_owned(), key_excerpt(&std::fs::read_to_string(root).unwrap()));

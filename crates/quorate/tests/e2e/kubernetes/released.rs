@@ -7,7 +7,7 @@ use lab::{Options, Release};
 use super::NODES;
 use super::site::LIMIT;
 use super::workflows::packaged_without;
-use crate::compatibility::released::released_binary;
+use crate::compatibility::released::{assert_refused_as_too_old, released_binary};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually, untouched};
 
@@ -62,12 +62,7 @@ fn kubernetes_deployed_by_release_dba2f92f_is_taken_over() {
     let applied = demo.run_until_healthy(&["apply", "--yes", "--from", bundle.to_str().unwrap()]).stdout;
     assert!(applied.says(msg!("note-plan-kubernetes-secure-defaults")), "{applied}");
     // The earlier release would restart the API server without the encryption key.
-    demo.use_binary(earlier_binary);
-    assert_ne!(demo.run(&["apply", "--yes"]).code, 0);
-    let checked = demo.run(&["check", "--hosts"]);
-    let printed = format!("{}{}", checked.stdout, checked.stderr);
-    assert!(printed.contains("lock.json"), "{printed}");
-    demo.use_binary(current);
+    assert_refused_as_too_old(&mut demo, earlier_binary);
     demo.assert_plan_is_empty();
     assert_encrypted(&demo, &secret, "migrated");
     demo.await_pods_reachable("node1", &["node1"]);

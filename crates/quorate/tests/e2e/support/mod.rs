@@ -282,7 +282,9 @@ impl Demo {
             .hosts()
             .iter()
             .filter_map(|host| state_file(&host.name))
-            .filter_map(|state_file| serde_json::from_str(&state_file.stdout).ok());
+            .filter_map(|state_file| serde_json::from_str::<serde_json::Value>(&state_file.stdout).ok())
+            // Quorate 0.1 stores the bare state.
+            .filter_map(|file| serde_json::from_value(file.get("state").unwrap_or(&file).clone()).ok());
         let newest: wire::ClusterState = states.max_by_key(|state: &wire::ClusterState| state.generation).unwrap();
         model::parse(&newest.file).unwrap()
     }
