@@ -69,8 +69,9 @@ impl Client {
 
     /// Like [`Self::new`], but shares the endpoint preference with other clients of the same endpoints.
     pub fn with_preference(access: &EtcdAccess, preference: &EndpointPreference) -> Result<Self, EtcdError> {
-        let [ca, chain] = [&access.ca, &access.certificate].map(|path| read(path, mtls::certificates));
-        let agent = mtls::new_client(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT_TIMEOUT);
+        let (ca, chain) = (read(&access.ca, mtls::certificates)?, read(&access.certificate, mtls::certificates)?);
+        let key = read(&access.key, |pem| mtls::private_key(pem, &chain))?;
+        let agent = mtls::new_client(&ca, &chain, key, ATTEMPT_TIMEOUT);
         Ok(Self { agent, endpoints: access.endpoints.clone(), preference: preference.clone() })
     }
 

@@ -17,7 +17,7 @@ use crate::queries;
 /// Gathers the facts. The queries run in parallel.
 pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
     let started = Instant::now();
-    let answers = queries::answer_all(wanted);
+    let answers = queries::answer_all(wanted)?;
     // Listing the ports is expensive: it scans the kernel's connection table and every process's open files.
     let needs_ports = wanted.iter().any(|query| matches!(query, FactQuery::Firewall(_)));
     let manifest = store.manifest()?;

@@ -8,14 +8,17 @@ use host_database::mariadb::{self, external};
 use host_database::{galera, replication};
 use host_storage::glusterfs;
 use host_system::resources::package;
-use host_system::{command, disk, firewall, kernel, network, reboot, systemd};
+use host_system::{Error, command, disk, firewall, kernel, network, reboot, systemd};
 use wire::{Fact, FactQuery};
 
 /// Answers all queries in parallel.
-pub fn answer_all(queries: &[FactQuery]) -> BTreeMap<String, Fact> {
+pub fn answer_all(queries: &[FactQuery]) -> Result<BTreeMap<String, Fact>, Error> {
     thread::scope(|scope| {
         let running: Vec<_> = queries.iter().map(|query| (query.key(), scope.spawn(move || answer(query)))).collect();
-        running.into_iter().filter_map(|(key, thread)| Some((key, thread.join().ok()?))).collect()
+        // Join all threads first, because the scope panics for one that has panicked and was not joined.
+        let ended: Vec<_> = running.into_iter().map(|(key, thread)| (key, thread.join())).collect();
+        let crashed = |key| Error::Other(format!("the query {key} crashed; please report this as a bug"));
+        ended.into_iter().map(|(key, fact)| fact.map(|fact| (key.clone(), fact)).map_err(|_| crashed(key))).collect()
     })
 }
 

@@ -27,7 +27,7 @@ pub type RawResponse = (u16, String);
 fn mtls_config(ca_pem: &[u8], identity: &[u8], timeout: Duration) -> Result<ureq::config::Config, Note> {
     let read = || {
         let (roots, chain) = (mtls::certificates(ca_pem)?, mtls::certificates(identity)?);
-        Ok(mtls::client_config(&roots, &chain, mtls::private_key(identity)?, timeout))
+        Ok(mtls::client_config(&roots, &chain, mtls::private_key(identity, &chain)?, timeout))
     };
     read().map_err(|error: String| Note::new("kubernetes-certificate").with("error", error))
 }

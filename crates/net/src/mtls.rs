@@ -2,6 +2,9 @@
 
 use std::time::Duration;
 
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::sign::CertifiedKey;
 use ureq::config::AutoHeaderValue;
 use ureq::tls::{Certificate, ClientCert, PemItem, PrivateKey, RootCerts, TlsConfig, TlsProvider, parse_pem};
 
@@ -44,6 +47,28 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<Certificate<'static>>, String> {
     if found.is_empty() { Err("holds no certificate".to_owned()) } else { Ok(found) }
 }
 
-pub fn private_key(pem: &[u8]) -> Result<PrivateKey<'static>, String> {
+/// Parses the private key of `chain`. ureq would panic on the first request with any other key, which a crash during a
+/// certificate renewal leaves behind.
+pub fn private_key(pem: &[u8], chain: &[Certificate<'_>]) -> Result<PrivateKey<'static>, String> {
+    let chain = chain.iter().map(|certificate| CertificateDer::from(certificate.der().to_vec())).collect();
+    let key = PrivateKeyDer::from_pem_slice(pem).map_err(|e| format!("holds no private key: {e}"))?;
+    CertifiedKey::from_der(chain, key, &crate::crypto::provider())
+        .map_err(|e| format!("the private key does not match the certificate: {e}"))?;
     PrivateKey::from_pem(pem).map_err(|e| e.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_key_of_the_certificate_is_accepted() {
+        let [own, other] = [(); 2].map(|()| rcgen::KeyPair::generate().unwrap());
+        let certificate = rcgen::CertificateParams::new(["node1".to_owned()]).unwrap().self_signed(&own).unwrap().pem();
+        let chain = certificates(certificate.as_bytes()).unwrap();
+        let error = |pem: String| private_key(pem.as_bytes(), &chain).err();
+        assert_eq!(error(certificate.clone() + &own.serialize_pem()), None);
+        assert!(error(other.serialize_pem()).unwrap().contains("does not match"));
+        assert!(error(certificate).unwrap().contains("no private key"));
+    }
 }

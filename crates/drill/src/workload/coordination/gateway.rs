@@ -65,8 +65,9 @@ struct Key {
 impl Gateway {
     pub fn new(target: &Coordination, members: &[(String, SocketAddr)], timeout: Duration) -> Result<Self, Error> {
         let certificates = |pem: &str| mtls::certificates(pem.as_bytes()).map_err(Error::Certificate);
-        let key = mtls::private_key(target.key.expose().as_bytes()).map_err(Error::Certificate)?;
-        let agent = mtls::new_client(&certificates(&target.ca)?, &certificates(&target.certificate)?, key, timeout);
+        let chain = certificates(&target.certificate)?;
+        let key = mtls::private_key(target.key.expose().as_bytes(), &chain).map_err(Error::Certificate)?;
+        let agent = mtls::new_client(&certificates(&target.ca)?, &chain, key, timeout);
         Ok(Self { agent, members: members.to_vec(), current: 0, failures: vec![0; members.len()] })
     }
 
