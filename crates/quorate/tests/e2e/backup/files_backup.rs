@@ -107,7 +107,10 @@ fn the_shared_files_are_restored_unchanged() {
     demo.sh("node1", "systemctl stop quorate-mount");
     assert!(demo.run(&["storage", "backup"]).expect(1).stderr.says(msg!("note-files-unreadable")));
     demo.sh("node1", "systemctl start quorate-mount");
-    assert_eq!(demo.sh("node1", &format!("ls -A {TARGET} | wc -l")), "4\n");
+    // Two archives with their records, and the marker of the one that was found damaged.
+    let stored = demo.sh("node1", &format!("ls -A {TARGET}"));
+    let (markers, others): (Vec<_>, Vec<_>) = stored.lines().partition(|name| name.ends_with(".failed"));
+    assert!(markers.len() == 1 && markers[0].starts_with(first) && others.len() == 4, "{stored}");
     backup_succeeds_while_files_are_replaced(&demo);
     eventually("all is well", LIMIT, || demo.status().code == 0);
 }
