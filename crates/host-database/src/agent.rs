@@ -45,12 +45,27 @@ pub(crate) fn is_behind_maxscale() -> bool {
     json_file::read(components::AGENT_CONFIGURATION).is_some_and(|config: Config| config.behind_maxscale)
 }
 
+/// The request with the sender's version among its fields. Agents of Quorate 0.1 ignore that field.
+pub fn encode(request: &AgentRequest) -> serde_json::Result<String> {
+    let mut encoded = serde_json::to_value(request)?;
+    for fields in encoded.as_object_mut().into_iter().flat_map(|variant| variant.values_mut()) {
+        fields["version"] = env!("CARGO_PKG_VERSION").into();
+    }
+    Ok(encoded.to_string())
+}
+
+/// Whether a request comes from Quorate 0.1, whose helper forwards it without checking the host's minimum version.
+pub fn is_from_unversioned_sender(line: &str) -> bool {
+    let encoded: serde_json::Map<_, _> = serde_json::from_str(line).unwrap_or_default();
+    encoded.values().all(|fields| fields.get("version").is_none())
+}
+
 pub fn send_request(request: &AgentRequest) -> Result<AgentReply, AgentUnavailable> {
     let exchange = || -> std::io::Result<AgentReply> {
         let mut stream = UnixStream::connect(AGENT_SOCKET)?;
         stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
         stream.set_write_timeout(Some(REPLY_TIMEOUT))?;
-        let mut line = serde_json::to_vec(request)?;
+        let mut line = encode(request)?.into_bytes();
         line.push(b'\n');
         stream.write_all(&line)?;
         let mut text = String::new();

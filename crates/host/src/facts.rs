@@ -31,7 +31,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
             .unwrap_or_default()
     };
     Ok(Facts {
-        version: host_system::version::read(store)?,
+        version: host_system::version::read(store),
         hostname: read_trimmed("/proc/sys/kernel/hostname"),
         machine_id: read_trimmed("/etc/machine-id"),
         boot_id: format!("{}/{}", read_trimmed("/proc/sys/kernel/random/boot_id"), init_start_time()),

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::sync::mpsc::sync_channel;
 use std::time::Duration;
 
+use host_database::agent::is_from_unversioned_sender;
 use wire::Note;
 use wire::database::replication::{AGENT_SOCKET, AgentReply, AgentRequest};
 
@@ -19,6 +20,7 @@ const IO_TIMEOUT: Duration = Duration::from_secs(1);
 const REPLY_TIMEOUT: Duration = Duration::from_millis(700);
 /// A request is a few dozen bytes.
 const MAX_REQUEST_BYTES: u64 = 4096;
+const UPGRADE_NOTICE: &str = "This cluster needs quorate 0.2.0 or later. 此集群需要 quorate 0.2.0 或更高版本。";
 
 pub fn start(inbox: Inbox) -> Result<(), Error> {
     let listener = listen(Path::new(AGENT_SOCKET)).map_err(|source| Error::Start { what: AGENT_SOCKET, source })?;
@@ -56,6 +58,10 @@ fn handle_request(stream: UnixStream, inbox: &Inbox) -> io::Result<()> {
     let mut line = String::new();
     BufReader::new((&stream).take(MAX_REQUEST_BYTES)).read_line(&mut line)?;
     let response = match serde_json::from_str::<AgentRequest>(&line) {
+        Ok(request) if !matches!(request, AgentRequest::Status {}) && is_from_unversioned_sender(&line) => {
+            // Every build of 0.1 prints the argument of this note.
+            AgentReply::Refused(Note::new("host-error").with("error", UPGRADE_NOTICE))
+        }
         Ok(request) => {
             let (reply, replies) = sync_channel(1);
             inbox.send(Input::Request { request, reply });
@@ -98,7 +104,9 @@ mod tests {
             stream.read_to_string(&mut text).unwrap();
             text
         };
-        assert_eq!(send("{\"switchover\":{\"to\":null}}\n"), "\"accepted\"\n");
+        let switchover = host_database::agent::encode(&AgentRequest::Switchover { to: None }).unwrap();
+        assert_eq!(send(&format!("{switchover}\n")), "\"accepted\"\n");
+        assert!(send("{\"switchover\":{\"to\":null}}\n").contains(UPGRADE_NOTICE));
         assert!(send("{\"dance\":{}}\n").contains("agent-question"));
         fs::remove_file(&path).unwrap();
     }

@@ -71,7 +71,7 @@ state-unreachable = unreachable
 status-host-group = { $count } hosts
 status-build = Quorate { $build }
 status-build-on-hosts = Quorate { $build } on { $hosts }
-status-build-here = This binary is { $build }. `quorate apply` installs it on the hosts.
+status-build-here = This binary is { $build }. `quorate plan` shows whether it can be applied to the hosts.
 status-hosts-summarised = To list every healthy host, run `quorate status --all-hosts`.
 host-gone-for-good = If { $host } is permanently lost, replace it with `quorate node replace --lost { $host } NAME=ADDRESS`.
 margin-of = { $now } of { $full }

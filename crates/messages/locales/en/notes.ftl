@@ -111,6 +111,7 @@ note-host-of-other-cluster = { $host } belongs to cluster { $cluster }. If you r
 note-state-missing = { $host } belongs to this cluster, but no reachable control host has the cluster state (configuration, certificates, passwords). Bring the other control hosts online first
 note-version-too-old = this is quorate { $version }, but the cluster needs { $needed } or later: quorate { $last } last changed it. Upgrade quorate on this machine, then retry
 note-version-downgrade = this is quorate { $version }, but the later version { $last } last changed the cluster. `quorate apply` downgrades the hosts; to avoid that, upgrade quorate on this machine
+note-version-upgrade-final = `quorate apply` upgrades this cluster from Quorate 0.1, which cannot be undone. Afterwards, 0.1 cannot change it, so upgrade quorate for all operators
 note-state-newer = a concurrent run has already stored configuration revision { $generation } of { $cluster } on this host. Check `quorate plan`
 note-state-no-majority = only { $stored } of { $keepers } control hosts stored the new cluster state, so it was not applied. Bring a majority online, then retry
 note-not-deployed = nothing is deployed on these hosts yet; `quorate plan` shows what `quorate apply` would do

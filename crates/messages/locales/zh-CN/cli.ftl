@@ -68,7 +68,7 @@ state-unreachable = 不可达
 status-host-group = { $count } 台主机
 status-build = Quorate { $build }
 status-build-on-hosts = Quorate { $build }：{ $hosts }
-status-build-here = 本程序是 { $build }。`quorate apply` 会将它安装到各主机。
+status-build-here = 本程序是 { $build }。`quorate plan` 会显示能否将它应用到各主机。
 status-hosts-summarised = 如需列出每台健康的主机，请运行 `quorate status --all-hosts`。
 host-gone-for-good = 如果 { $host } 已永久丢失，`quorate node replace --lost { $host } NAME=ADDRESS` 可由另一台机器接替它的工作。
 margin-of = { $now }（健康时 { $full }）

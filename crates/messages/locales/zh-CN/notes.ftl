@@ -111,6 +111,7 @@ note-host-of-other-cluster = { $host } 属于集群 { $cluster }：如果您改�
 note-state-missing = { $host } 属于本集群，但可达的控制主机都没有集群状态（文件、证书、密码）：请先恢复其他控制主机
 note-version-too-old = 当前为 quorate { $version }，但该集群需要 { $needed } 或更高版本：最近一次变更由 quorate { $last } 执行。请升级本机的 quorate 后重试
 note-version-downgrade = 当前为 quorate { $version }，但该集群最近一次变更由更高的版本 { $last } 执行。`quorate apply` 会将各主机降级；如需避免，请升级本机的 quorate
+note-version-upgrade-final = `quorate apply` 会将该集群从 Quorate 0.1 升级，且无法撤销。此后 0.1 无法再变更该集群，请为所有运维人员升级 quorate
 note-state-newer = 这台主机已有 { $cluster } 的配置版本 { $generation }：另一次运行更早完成；请查看 `quorate plan`
 note-state-no-majority = { $keepers } 台控制主机中只有 { $stored } 台保存了新状态；没有据此做任何改动：请先恢复多数派，再重新运行
 note-not-deployed = 这些主机上尚未部署任何内容；`quorate plan` 会显示 `quorate apply` 将做什么

@@ -1,6 +1,7 @@
 //! Checks that need only one host's facts.
 
 use model::{Cluster, Host};
+use wire::version::VersionRecord;
 use wire::{Facts, Note};
 
 use super::{Check, Severity};
@@ -73,10 +74,13 @@ fn check_buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     check.add_for_host(severity, host, note);
 }
 
-/// Checks that the host belongs to no other cluster, and has the name and address given in the file.
+/// Checks that the host belongs to no other cluster or later version, and has the name and address given in the file.
 fn check_membership(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     if let Some(other) = facts.cluster.as_ref().filter(|c| **c != check.cluster.name) {
         check.add_for_host(Severity::Error, host, Note::new("preflight-other-cluster").with("cluster", other));
+    }
+    if let Some(Err(refusal)) = facts.version.as_ref().map(|it| VersionRecord::current().require_may_change(it)) {
+        check.add_for_host(Severity::Error, host, refusal);
     }
     let hostname = facts.hostname.to_ascii_lowercase();
     if hostname.split('.').next() != Some(host.name.as_str()) {

@@ -125,7 +125,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
             (state, None)
         }
     };
-    let mut notes = Vec::from_iter(version::downgrade_warning(facts));
+    let mut notes = Vec::from_iter(version::change_warning(facts));
     // The records of earlier host removals do not apply to the new state.
     state.left.clear();
     state.leaving.clear();

@@ -12,9 +12,12 @@ pub fn require_may_change(facts: &BTreeMap<HostName, Facts>) -> Result<(), Note>
     newest_first(facts).into_iter().try_for_each(|recorded| current.require_may_change(recorded))
 }
 
-/// A warning if a later version last changed one of the hosts.
-pub fn downgrade_warning(facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
-    VersionRecord::current().downgrade_warning(newest_first(facts).first()?)
+/// A warning if `apply` would downgrade one of the hosts, or upgrade the cluster from Quorate 0.1.
+pub fn change_warning(facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
+    match newest_first(facts).first() {
+        Some(newest) => VersionRecord::current().downgrade_warning(newest),
+        None => facts.values().any(|facts| facts.state.is_some()).then(|| Note::new("version-upgrade-final")),
+    }
 }
 
 fn newest_first(facts: &BTreeMap<HostName, Facts>) -> Vec<&VersionRecord> {

@@ -10,6 +10,7 @@ use lab::Options;
 use crate::compatibility::json_and_metrics::metric_names;
 use crate::format_1::{assert_json, assert_still_present};
 use crate::members::MAX_WRITE_GAP;
+use crate::messages::{Says, msg};
 use crate::support::cases::cases;
 use crate::support::writer::Writer;
 use crate::support::{CommandOutput, Demo, HOSTS, untouched};
@@ -39,14 +40,17 @@ pub fn assert_refused_as_too_old(demo: &mut Demo, released: PathBuf) {
         "cat /usr/local/lib/quorate/quorate /var/lib/quorate/state.json /var/lib/quorate/lock.json | cksum";
     let before = demo.sh("node1", fingerprint);
     let current = demo.use_binary(released);
-    for command in ["apply --yes", "destroy --yes demo", "status", "check --hosts"] {
-        let ended = demo.run(&Vec::from_iter(command.split(' ')));
-        println!("{command}: {}\n{}{}", ended.code, ended.stdout, ended.stderr);
-        assert_ne!(ended.code, 0, "{command}");
-        if command == "check --hosts" {
-            assert!(format!("{}{}", ended.stdout, ended.stderr).contains("quorate 0.2.0"));
-        }
+    assert_ne!(demo.run(&["apply", "--yes"]).code, 0);
+    assert_ne!(demo.run(&["destroy", "--yes", "demo"]).code, 0);
+    if demo.cluster().database.is_some_and(|database| matches!(database.mode, model::DatabaseMode::Replication(_))) {
+        let refused = demo.run(&["db", "switchover"]);
+        assert!(refused.code != 0 && refused.stderr.contains("quorate 0.2.0"), "{refused:?}");
     }
+    let checked = demo.run(&["check", "--hosts"]);
+    assert!(
+        checked.code != 0 && format!("{}{}", checked.stdout, checked.stderr).contains("quorate 0.2.0"),
+        "{checked:?}"
+    );
     demo.use_binary(current);
     assert_eq!(demo.sh("node1", fingerprint), before);
 }
@@ -64,7 +68,8 @@ fn upgrade_to_current(demo: &mut Demo, current: PathBuf) -> Duration {
     let released = demo.use_binary(current);
     assert_eq!(demo.status().json()["hosts"][0]["build"], "0.1.0");
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
-    println!("{}", demo.run(&["plan"]).stdout);
+    let printed = demo.run(&["plan"]).stdout;
+    assert!(printed.says(msg!("note-version-upgrade-final")), "{printed}");
     demo.apply().expect(0);
     let changes = plan["steps"].as_array().unwrap().iter().flat_map(|step| step["changes"].as_array().unwrap());
     let announced: Vec<_> = changes.filter(|c| c["kind"] == "restart").map(|c| c["key"].as_str().unwrap()).collect();

@@ -42,6 +42,7 @@ fn a_cluster_that_needs_a_later_version_is_observed_but_not_changed() {
         let is_refused = ended.stderr.says(msg!("note-version-too-old", needed = "99.0.0", last = "99.1.0"));
         assert!(ended.code == 1 && is_refused, "{command}: {ended:?}");
     }
+    assert!(demo.run(&["check", "--hosts"]).expect(1).stdout.says(msg!("note-version-too-old")));
     for command in ["status", "db status", "history", "config show"] {
         demo.run(&Vec::from_iter(command.split(' '))).expect(0);
     }
@@ -49,7 +50,8 @@ fn a_cluster_that_needs_a_later_version_is_observed_but_not_changed() {
 
     let compatible = json!({ "format": 2, "minimumVersion": VERSION, "version": "99.1.0" });
     demo.sh("node2", &format!("echo '{compatible}' > {RECORD}"));
+    demo.sh("node3", &format!("truncate --size=9 {RECORD}"));
     assert!(demo.run(&["plan"]).expect(0).stdout.says(msg!("note-version-downgrade", last = "99.1.0")));
     demo.apply().expect(0);
-    assert_eq!(record("node2")["version"], VERSION);
+    assert_eq!([record("node2"), record("node3")], [written.clone(), written]);
 }
