@@ -156,11 +156,23 @@ impl MountedSet {
         Ok(Replica { names: None, inode, digest: has_content.then(|| digest(&file)).transpose()? })
     }
 
-    /// A mount reports the second half of the GFID as the inode number.
     fn local_inode(&self, file: &Path) -> Option<u64> {
-        let mut id = [0; 16];
         intact_gfid_link(&self.data, file)?;
-        lgetxattr(file, "trusted.gfid", &mut id).ok()?;
-        id.last_chunk().copied().map(u64::from_be_bytes)
+        inode_from_gfid(file)
     }
+
+    /// Whether the local entry is not the one that the other bricks have under its name.
+    pub fn is_replaced(&self, path: &Path) -> bool {
+        let own = inode_from_gfid(&self.data.join(path));
+        let has_same =
+            |peer: &TemporaryMount| fs::symlink_metadata(peer.point.join(path)).is_ok_and(|it| Some(it.ino()) == own);
+        !self.peers.values().any(has_same)
+    }
+}
+
+/// A mount reports the second half of the GFID as the inode number.
+fn inode_from_gfid(file: &Path) -> Option<u64> {
+    let mut id = [0; 16];
+    lgetxattr(file, "trusted.gfid", &mut id).ok()?;
+    id.last_chunk().copied().map(u64::from_be_bytes)
 }

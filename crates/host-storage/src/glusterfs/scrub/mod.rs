@@ -202,19 +202,26 @@ fn resolve(
     peers: &BTreeMap<usize, Summary>,
 ) -> io::Result<Option<String>> {
     let own = &replicas[&set.own_position];
-    match (classify(own, replicas, repair::was_edited_directly(&set.data.join(path))), &own.digest) {
-        (Verdict::Damaged, Some(digest)) => return set.save(path, digest).map(|()| Some(version(path, digest))),
-        (Verdict::EntriesMissing(positions), _) => set.heal_entries(path, &positions)?,
+    // Wait for all bricks, because self-heal may choose any unblamed copy as its source.
+    let have_conceded = |positions: &[usize]| {
+        positions.iter().all(|position| {
+            let copy = peers.get(position).zip(replicas[position].fingerprint());
+            copy.is_some_and(|(peer, digest)| peer.conceded.contains(&version(path, &digest)))
+        })
+    };
+    match (classify(own, replicas, repair::was_edited_directly(&set.data.join(path))), own.fingerprint()) {
+        (Verdict::Damaged, Some(digest)) => return set.save(path, &digest).map(|()| Some(version(path, &digest))),
+        (Verdict::Incomplete, Some(digest)) => {
+            // Healing the directory would delete its replaced entries, so they must be moved out first.
+            let entries = own.names.iter().flatten().map(|name| path.join(name));
+            let replaced: Vec<_> = entries.filter(|entry| set.is_replaced(entry)).collect();
+            replaced.iter().try_for_each(|entry| add_suspect(entry))?;
+            return Ok(replaced.is_empty().then(|| version(path, &digest)));
+        }
+        (Verdict::EntriesMissing(positions), _) if have_conceded(&positions) => set.heal_entries(path, &positions)?,
         (Verdict::Foreign, _) => set.move_out(path).and_then(|()| path.parent().map_or(Ok(()), add_suspect))?,
-        (Verdict::ContentDiffers(positions), _) => {
-            let has_conceded = |position: &usize| {
-                let copy = peers.get(position).zip(replicas[position].digest.as_ref());
-                copy.is_some_and(|(peer, digest)| peer.conceded.contains(&version(path, digest)))
-            };
-            // Wait for all bricks, because self-heal may choose any unblamed copy as its source.
-            if positions.iter().all(has_conceded) {
-                positions.into_iter().try_for_each(|position| set.heal_content(path, position))?;
-            }
+        (Verdict::ContentDiffers(positions), _) if have_conceded(&positions) => {
+            positions.into_iter().try_for_each(|position| set.heal_content(path, position))?;
         }
         _ => {}
     }

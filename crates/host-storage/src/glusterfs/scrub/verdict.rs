@@ -16,13 +16,24 @@ pub(super) struct Replica {
     pub digest: Option<Digest>,
 }
 
+impl Replica {
+    /// Identifies what a repair would overwrite: the content of a file, or the names in a directory.
+    pub fn fingerprint(&self) -> Option<Digest> {
+        let Some(names) = &self.names else { return self.digest.clone() };
+        let names: Vec<_> = names.iter().map(|name| name.as_encoded_bytes()).collect();
+        Some(net::hash::digest_bytes(&names.join(&b'/')))
+    }
+}
+
 pub(super) type Replicas = BTreeMap<usize, Replica>;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
     Equal,
-    /// These bricks lack entries of the directory, and have none that healing would remove.
+    /// These bricks lack entries of the directory, and have no other names.
     EntriesMissing(Vec<usize>),
+    /// The local directory lacks entries of the majority, and has no other names.
+    Incomplete,
     /// The local file was replaced by another one.
     Foreign,
     /// The local content is wrong.
@@ -52,6 +63,10 @@ pub(super) fn classify(own: &Replica, replicas: &Replicas, edited: bool) -> Verd
     let all = || replicas.values();
     if all().any(|other| other.names != own.names) {
         let Some(names) = &own.names else { return Verdict::Undecided };
+        let agreed = majority(all()).and_then(|it| it.names.as_ref());
+        if agreed.is_some_and(|agreed| agreed != names && names.is_subset(agreed)) {
+            return Verdict::Incomplete;
+        }
         let lacking =
             positions_where(replicas, |it| it.names.as_ref().is_some_and(|it| it != names && it.is_subset(names)));
         let decided = majority(all()) == Some(own) && !lacking.is_empty();
@@ -95,6 +110,8 @@ mod tests {
             ([file(2, 2), file(1, 1), arbiter()], false, Verdict::Foreign),
             ([file(1, 1), file(2, 2), arbiter()], false, Verdict::Undecided),
             ([dir("a b"), dir("a"), dir("a b")], false, Verdict::EntriesMissing(vec![1])),
+            ([dir("a"), dir("a b"), dir("a b")], false, Verdict::Incomplete),
+            ([dir("a c"), dir("a b"), dir("a b")], false, Verdict::Undecided),
             ([dir("a b"), dir("a c"), dir("a b")], false, Verdict::Undecided),
             ([dir("a"), dir("a"), dir("a b")], false, Verdict::Undecided),
         ] {

@@ -213,6 +213,9 @@ fn files_changed_directly_on_a_brick_are_repaired_or_reported() {
     // no such timestamp.
     let edit = "sleep 2; echo evil > f1; : > f2; echo longer >> f3; rm -r f4 tree; sed -i s/good/evil/ f5";
     demo.sh("node1", &format!("set -e; cd {BRICK}; {edit}; echo g00d > f6; touch -d yesterday f6"));
+    // Scans skip a file that has just changed, so the repair of its directory is the first to reach the replaced f5.
+    let keep_changing = "timeout 90 sh -c 'while grep -qs evil f5; do chmod 644 f5; sleep 1; done'";
+    demo.sh("node1", &format!("systemd-run --quiet --working-directory {BRICK} {keep_changing}"));
     demo.sh("node2", &format!("touch -d yesterday {BRICK}/f?"));
     await_note(&demo, "node1", "brick-divergent");
     eventually("the edits are reverted", LIMIT, || {
