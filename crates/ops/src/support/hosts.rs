@@ -127,11 +127,12 @@ pub(super) fn add_facts(
                 None => {}
             }
         }
-        let quorate =
-            facts.get(&installed_version_query()).and_then(|output| output.as_ref().ok()?.split_whitespace().last());
+        // `quorate VERSION (build ID)`; Quorate 0.1 prints no build.
+        let printed = facts.get(&installed_version_query()).and_then(|output| output.as_deref().ok());
+        let word = |index| Some(printed?.split_whitespace().nth(index)?.trim_end_matches(')'));
         let host_versions = json!({
-            "quorate": quorate, "os": facts.os, "osVersion": facts.os_version, "kernel": facts.kernel,
-            "architecture": facts.architecture,
+            "quorate": word(1), "build": word(3), "os": facts.os, "osVersion": facts.os_version,
+            "kernel": facts.kernel, "architecture": facts.architecture,
             "packages": facts.get(&packages_query(cluster, host)),
         });
         versions.insert(name, host_versions);

@@ -289,6 +289,7 @@ fn a_support_bundle_of_a_broken_cluster_has_all_secrets_redacted() {
     assert_eq!(json("*/config/revision-1.json")["metadata"]["name"], "demo");
     let versions = json("*/versions.json")["hosts"]["node1"].clone();
     assert_eq!(versions["quorate"], env!("CARGO_PKG_VERSION"));
+    assert!(demo.run(&["--version"]).stdout.ends_with(&format!("(build {})\n", versions["build"].as_str().unwrap())));
     assert!(versions["packages"]["etcd-server"].is_string(), "{versions:#}");
     assert!(json("*/manifest.json")["missing"].as_array().unwrap().iter().any(|it| it["host"] == "node3"));
 }
