@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use components::{AffectedAddress, Capability, Losses, Rule};
-use model::{Cluster, Host, HostName, Service};
+use model::{Cluster, DatabaseMode, Host, HostName, Role, Service};
 use serde::{Deserialize, Serialize};
 use survival::{Loss, LossSet};
 
@@ -266,7 +266,8 @@ fn expected_by_rule(cluster: &Cluster, capability: Capability, rule: &Rule, tria
     let holds_with = |losses, lost: &LossSet<'_>| rule.holds(losses, &|c, h| lost.is_up(c, h));
     let holds = |lost: &LossSet<'_>| holds_with(Losses::AtOnce, lost);
     if !holds(&lost) {
-        return if holds_with(Losses::AtOnceAtBest, &lost) { Expected::Open } else { Expected::Lost };
+        let in_failsafe = capability == Capability::Database && may_serve_without_etcd(cluster, rule, &lost);
+        return if in_failsafe || holds_with(Losses::AtOnceAtBest, &lost) { Expected::Open } else { Expected::Lost };
     }
     // A host in neither group reaches both. If either group could form a quorum with it, the previous leader's group
     // continues. If that is the near group, the clients lose the capability.
@@ -289,6 +290,13 @@ fn expected_by_rule(cluster: &Cluster, capability: Capability, rule: &Rule, tria
     // With a second simultaneous fault, the holder before the faults does not predict the holder after them.
     let has_second_fault = trial.faults.len() > 1 || trial.partition.is_some();
     if has_second_fault { Expected::Open } else { Expected::LostIfHeld(captured) }
+}
+
+/// The rules do not count on failsafe mode, in which a primary keeps serving while all database agents confirm it.
+fn may_serve_without_etcd(cluster: &Cluster, rule: &Rule, lost: &LossSet<'_>) -> bool {
+    cluster.database.as_ref().is_some_and(|database| matches!(database.mode, DatabaseMode::Replication(_)))
+        && cluster.with_role(Role::Database).iter().all(|host| lost.is_up(components::AGENT, &host.name))
+        && rule.holds(Losses::AtOnceAtBest, &|c, h| c == components::ETCD || lost.is_up(c, h))
 }
 
 fn hosts_except(cluster: &Cluster, hosts: &[HostName]) -> BTreeSet<HostName> {

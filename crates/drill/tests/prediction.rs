@@ -124,6 +124,8 @@ fn role_dependent_outcomes_are_distinguished_from_certain_losses() {
         Expected::Lost,
         "without etcd's quorum"
     );
+    assert_eq!(predict_database(&cluster, "stop etcd node1 + stop etcd node2"), Expected::Open, "failsafe mode");
+    assert_eq!(predict_database(&cluster, "stop etcd node1 + kill host node2"), Expected::Lost);
     let both = "freeze replication node1 + freeze replication node2";
     assert_eq!(predict_database(&example("cloudpods-3"), both), Expected::Lost);
     assert_eq!(predict_database(&example("three-node"), "freeze galera node1 + freeze galera node2"), Expected::Lost);
