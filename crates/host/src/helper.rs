@@ -205,7 +205,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Kept => {
             let (state, progress) = (store.state()?, progress::read_progress(store)?);
             let (maintenance, image) = (host_system::maintenance::current_list(), image::current_condition());
-            Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image }))
+            Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image, version: version::read(store) }))
         }
         Request::Revisions => Reply::Revisions(store.revisions()),
         Request::Logs(request) => Reply::Logs(crate::logs::read(&request)?),

@@ -193,6 +193,12 @@ impl Session {
     }
 }
 
+/// Fails if this binary is too old to change the cluster. For workflows that prompt or act before they take the run
+/// lock, which checks this too.
+pub(crate) async fn require_may_change(fleet: &mut Fleet) -> Result<(), Note> {
+    runner::observe::health::stored_records(fleet, STATE_TIMEOUT).await.version_refusal.map_or(Ok(()), Err)
+}
+
 /// A notice if `text` differs from the applied file. Each operator has their own SSH settings, so those are ignored.
 /// `base` is the revision that `text` is based on.
 pub(crate) fn file_mismatch_notice(text: &str, base: Option<u64>, applied: &str, generation: u64) -> Option<Note> {

@@ -20,7 +20,7 @@ use wire::Note;
 use wire::database::replication::{AgentRequest, MemberState, Status};
 
 use crate::cluster_file::{ClusterFile, comma_separated};
-use crate::connect::RequiredHosts;
+use crate::connect::{RequiredHosts, require_may_change};
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question};
@@ -56,9 +56,10 @@ impl RoleChange {
     }
 }
 
-/// Connects to the cluster as it was applied last, whatever its kind of database.
+/// Connects for a change to the cluster as it was applied last, whatever its kind of database.
 pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
-    let (applied, fleet) = session.connect_applied(file, RequiredHosts::AllHosts, LIMITS).await?;
+    let (applied, mut fleet) = session.connect_applied(file, RequiredHosts::AllHosts, LIMITS).await?;
+    require_may_change(&mut fleet).await?;
     Ok((applied.cluster, fleet))
 }
 

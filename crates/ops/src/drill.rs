@@ -15,6 +15,7 @@ use tokio::runtime::Handle;
 use wire::Note;
 
 use crate::cluster_file::ClusterFile;
+use crate::connect::require_may_change;
 use crate::failure::{Failure, Reason};
 use crate::frontend::{Event, Phase};
 use crate::preview::{Preview, Question, Section};
@@ -95,7 +96,10 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     }
     session.confirm(&preview, Question::InjectFaults, Note::new("drill-declined")).await?;
     session.require_applied(file).await?;
-    runner::actions::pause::require_failover(&file.cluster, &session.connect(file).await?).await?;
+    let mut fleet = session.connect(file).await?;
+    require_may_change(&mut fleet).await?;
+    runner::actions::pause::require_failover(&file.cluster, &fleet).await?;
+    drop(fleet);
 
     let directory = file.directory.join("drills").join(OffsetDateTime::now_utc().unix_timestamp().to_string());
     write_private(&directory.join("predictions.json"), &serde_json::to_vec_pretty(&predictions).unwrap_or_default())?;

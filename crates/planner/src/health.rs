@@ -8,7 +8,7 @@ use components::{Capability, Losses, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_FAILED, RESTORE_IN_PROGRESS, RESTORE_INTERRUPTED, RESTORE_REPLACED};
-use wire::{BLOCKS_CLUSTER, Note, ProbeReport, code};
+use wire::{BLOCKS_CLUSTER, NOT_INSTALLED, Note, ProbeReport, code};
 
 use crate::finding::Finding;
 use crate::reachability::findings;
@@ -223,6 +223,12 @@ pub fn health_with_operator_probes(seen: ClusterReports<'_>, from_operator: &[Pr
     components::memoized(seen.cluster, || assess(seen, from_operator))
 }
 
+/// Whether the host will get the component with the next `apply`, so that it is neither healthy nor failed.
+fn is_not_installed(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
+    let mut reports = seen.reports.get(host).into_iter().flatten();
+    reports.any(|report| report.component == component && report.readings.contains_key(NOT_INSTALLED))
+}
+
 fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
     // Omit a capability that runs on no cluster host, unless its external dependency is probed.
     let watched = components::monitored_external_dependencies(seen.cluster);
@@ -253,7 +259,8 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
         .flat_map(|component| component.parts(seen.cluster).into_iter().map(move |part| (*component, part)))
         .filter_map(|(component, (leaf, hosts))| {
             let cross_host = component.monitoring().cross_host_faults(seen.cluster, seen.reports);
-            let probed: Vec<_> = hosts.iter().filter(|h| is_probed(component, &leaf, seen.cluster, h)).collect();
+            let probed = hosts.iter().filter(|h| is_probed(component, &leaf, seen.cluster, h));
+            let probed: Vec<_> = probed.filter(|h| !is_not_installed(seen, &leaf, &h.name)).collect();
             let belongs_to_part =
                 |(_, note): &(HostName, Note)| leaf == component.id() || note.args.get("part") == Some(&leaf);
             let notes = probed.iter().flat_map(|h| member_notes(seen, &leaf, &h.name));

@@ -232,6 +232,8 @@ pub struct HostRecord {
     /// The condition of the host's engine image, if it uses one.
     #[serde(default)]
     pub image: Option<crate::engines::Condition>,
+    #[serde(default)]
+    pub version: Option<crate::version::VersionRecord>,
 }
 
 /// A host's own record of its applied generation and its unfinished run.

@@ -16,7 +16,7 @@ use super::client::{BackupClient, not_configured, unexpected_reply};
 use super::selection::{self, LoadSelection};
 use super::{galera_restore, promotion};
 use crate::cluster_file::ClusterFile;
-use crate::connect::RequiredHosts;
+use crate::connect::{RequiredHosts, require_may_change};
 use crate::failure::Failure;
 use crate::preview::{Level, Preview, Question};
 use crate::service;
@@ -51,7 +51,9 @@ pub async fn restore_stopping(
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
     runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
     // A promotion sends a host name to the agents, which know only the names in the applied file.
-    let (applied, fleet) = boxed(|| session.connect_applied(file, RequiredHosts::AllHosts, Limits::default())).await?;
+    let (applied, mut fleet) =
+        boxed(|| session.connect_applied(file, RequiredHosts::AllHosts, Limits::default())).await?;
+    require_may_change(&mut fleet).await?;
     let mut client = BackupClient { session, file: &applied, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
     let listed = client.list().await;

@@ -136,4 +136,5 @@ fn a_watchdog_that_is_not_installed_is_reported_and_the_cluster_stays_healthy() 
     let health = old.health();
     assert_eq!(health.state, State::Healthy);
     assert_eq!(health.remarks, [Note::new("watchdog-not-installed").with("hosts", "node1, node2, node3")]);
+    assert!(health.components.iter().all(|it| it.component != "watchdog"), "{:?}", health.components);
 }

@@ -3,11 +3,13 @@
 use std::borrow::Cow;
 use std::ffi::OsString;
 use std::process::ExitCode;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{LazyLock, OnceLock};
 
 use ops::Action;
 use ops::ChangeTracker;
 use ops::Session;
+use ops::run::Report;
 use wire::history::Outcome;
 
 use crate::exit;
@@ -17,6 +19,8 @@ static COMMAND: OnceLock<String> = OnceLock::new();
 static ACTION: OnceLock<Action> = OnceLock::new();
 /// Tracks whether a change was attempted. It is global, because a command may open several sessions.
 static CHANGES: LazyLock<ChangeTracker> = LazyLock::new(ChangeTracker::default);
+/// Whether the operator stopped the latest run. Such a run has the same exit code as a failed one.
+static RUN_STOPPED: AtomicBool = AtomicBool::new(false);
 
 /// Stores the command line. No option takes a secret as its value, so the arguments need no redaction.
 pub fn begin(args: &[OsString]) {
@@ -36,6 +40,10 @@ pub fn attempted_change() -> bool {
     CHANGES.attempted()
 }
 
+pub(super) fn record_run(report: &Report) {
+    RUN_STOPPED.store(!report.is_complete() && report::run::only_stopped(&report.outcomes), Ordering::Relaxed);
+}
+
 pub fn finish(code: ExitCode) {
     let Some(action) = ACTION.get().filter(|action| action.has_changed_cluster()) else { return };
     let outcomes = [
@@ -45,8 +53,9 @@ pub fn finish(code: ExitCode) {
         (exit::INTERRUPTED, Outcome::Interrupted),
     ];
     let outcome = outcomes.into_iter().find(|(number, _)| ExitCode::from(*number) == code);
+    let incomplete = if RUN_STOPPED.load(Ordering::Relaxed) { Outcome::Interrupted } else { Outcome::Failed };
     let _ = super::block_on(async {
-        action.finish(outcome.map_or(Outcome::Failed, |(_, outcome)| outcome)).await;
+        action.finish(outcome.map_or(incomplete, |(_, outcome)| outcome)).await;
         Ok(())
     });
 }

@@ -153,6 +153,9 @@ impl Terminal {
 impl Frontend for Terminal {
     fn event(&self, event: Event<'_>) {
         let handles_interrupt = matches!(event, Event::PhaseStarted(phase) if display::handles_ctrl_c(phase));
+        if let Event::RunEnded { report, .. } = &event {
+            audit::record_run(report);
+        }
         self.display.show(event);
         if handles_interrupt {
             self.interrupt.listen(&self.display);

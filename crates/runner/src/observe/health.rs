@@ -24,6 +24,7 @@ use crate::observe::facts::FACTS_TIMEOUT;
 pub use crate::observe::probe_cache::CachedRound;
 use crate::state::maintenance_list::remarks;
 use crate::state::revision::state_hosts;
+use crate::state::version::require_records_allow_change;
 
 /// The note code for a cluster that is not deployed on any host.
 pub const NOT_DEPLOYED: &str = "not-deployed";
@@ -51,6 +52,8 @@ pub struct StoredRecords {
     images: BTreeMap<HostName, Condition>,
     /// Hosts that have missed a password rotation, which does not advance the generation.
     stale_password_hosts: Vec<HostName>,
+    /// Set if this binary is too old to change the cluster.
+    pub version_refusal: Option<Note>,
 }
 
 /// Reads the stored state of all connected hosts.
@@ -58,7 +61,7 @@ pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> StoredRecords
     let answers = fleet.call_all(limit, |_| Some(call::kept())).await;
     let (mut maintenance, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
-    let mut passwords = BTreeMap::new();
+    let (mut passwords, mut versions) = (BTreeMap::new(), Vec::new());
     for (host, record) in successes(answers) {
         passwords.extend(record.state.as_ref().map(|it| (host.clone(), (it.generation, it.secrets.passwords.clone()))));
         // A removal is recorded on the remaining hosts, without a new generation.
@@ -66,6 +69,7 @@ pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> StoredRecords
         images.extend(record.image.map(|condition| (host.clone(), condition)));
         progress.insert(host, record.progress);
         maintenance.push(record.maintenance);
+        versions.extend(record.version);
     }
     passwords.retain(|_, (generation, own)| {
         state.as_ref().is_some_and(|newest| newest.generation == *generation && newest.secrets.passwords != *own)
@@ -77,6 +81,7 @@ pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> StoredRecords
         maintenance: Maintenance::latest(maintenance).hosts,
         images,
         stale_password_hosts: old_passwords,
+        version_refusal: require_records_allow_change(versions.iter()).err(),
     }
 }
 
@@ -96,8 +101,14 @@ pub async fn status_with_reports(
     latest: &mut Option<CachedRound>,
     limit: Duration,
 ) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
-    let StoredRecords { state, progress, maintenance: maintained, images, stale_password_hosts: old_passwords } =
-        records;
+    let StoredRecords {
+        state,
+        progress,
+        maintenance: maintained,
+        images,
+        stale_password_hosts: old_passwords,
+        version_refusal,
+    } = records;
     let image_note = |condition, note: Note| {
         let hosts: Vec<_> =
             images.iter().filter(|(_, actual)| **actual == condition).map(|(host, _)| host.as_str()).collect();
@@ -175,6 +186,7 @@ pub async fn status_with_reports(
     if let Some(command) = remedy {
         health.suggest_command(command);
     }
+    health.remarks.extend(version_refusal);
     health.remarks.extend(engines);
     health.remarks.extend(image_note(Condition::Verified, Note::new("status-engines-verified")));
     health.remarks.extend(remarks(&maintained));

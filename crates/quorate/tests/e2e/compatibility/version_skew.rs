@@ -11,6 +11,7 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 #[test]
 fn a_cluster_that_needs_a_later_version_is_observed_but_not_changed() {
     let demo = Demo::with("e2e-version-skew", include_str!("../../../../../examples/replication.yaml"), HOSTS.len());
+    demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /srv/backup } } }\n    schemas:");
     demo.apply().expect(0);
     let record = |host| serde_json::from_str::<Value>(&demo.sh(host, &format!("cat {RECORD}"))).unwrap();
     let written = json!({ "format": 2, "minimumVersion": "0.2.0", "version": VERSION });
@@ -34,6 +35,10 @@ fn a_cluster_that_needs_a_later_version_is_observed_but_not_changed() {
         "apply --yes",
         "destroy --yes demo",
         "db switchover --yes",
+        "db resume",
+        "db reinit node3",
+        "backup restore db latest --schema app --replace",
+        "drill --yes",
         "maintenance enter node3 --yes",
         "node drain node3 --yes",
         "secret rotate --authorities --yes",
@@ -43,7 +48,8 @@ fn a_cluster_that_needs_a_later_version_is_observed_but_not_changed() {
         assert!(ended.code == 1 && is_refused, "{command}: {ended:?}");
     }
     assert!(demo.run(&["check", "--hosts"]).expect(1).stdout.says(msg!("note-version-too-old")));
-    for command in ["status", "db status", "history", "config show"] {
+    assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-version-too-old")));
+    for command in ["db status", "history", "config show"] {
         demo.run(&Vec::from_iter(command.split(' '))).expect(0);
     }
     assert_eq!(files(), before);

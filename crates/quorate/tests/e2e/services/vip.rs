@@ -93,6 +93,8 @@ fn the_vip_change_is_interrupted(demo: &Demo, (old, new): (&str, &str)) {
     eventually("a step is under way", Duration::from_secs(60), || demo.pending_steps(pid) > 0);
     assert!(Command::new("kill").args(["-INT", &pid.to_string()]).status().unwrap().success());
     assert_ne!(CommandOutput::from(run.wait_with_output().unwrap()).code, 0);
+    let history = demo.run(&["history"]).expect(0).stdout;
+    assert!(history.says(msg!("note-history-action-interrupted")), "{history}");
     let moved = || !demo.holders(&HOSTS, new).is_empty();
     let before = moved();
     let status = demo.status().expect(3).json();
