@@ -34,7 +34,7 @@ def holder(lab: Lab, last: int) -> str:
 
 def killed(program: str, lab: Lab, file: Path, host: str, folder: Path) -> dict[str, float]:
     """Capability → milliseconds without service, as the drill's clients saw it."""
-    command = [program, "drill", str(file), "--lab", lab.name, "--yes", "--json", "--hold", "13",
+    command = [program, "drill", str(file), "--lab", lab.name, "--yes", "--json", "--hold", "15",
                "--fault", f"kill host {host}"]
     run = measured(command, env=environment(folder), cwd=folder, log=folder / "drill.log", limit=300).expect_success()
     seen = json.loads(run.out)["trials"][0]["observation"]["capabilities"]

@@ -14,9 +14,9 @@ use crate::support::cases::cases;
 use crate::support::{CommandOutput, Demo, HOSTS};
 
 impl Demo {
-    /// Runs a drill on this lab, with shorter faults than the default.
+    /// Runs a drill on this lab, with the shortest default duration of a fault.
     pub fn drill(&self, args: &[&str]) -> CommandOutput {
-        self.drill_for("13", args)
+        self.drill_for("15", args)
     }
 
     /// Runs a drill whose faults last `hold` seconds.

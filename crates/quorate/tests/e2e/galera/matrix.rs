@@ -7,8 +7,8 @@ use crate::drills::assert_as_predicted;
 use crate::support::cases::cases;
 use crate::support::{Demo, HOSTS, eventually};
 
-/// In seconds. A virtual IP moves and a member is evicted within six; the rest is time to observe.
-const HOLD: &str = "13";
+/// The default, in seconds. Galera's slower way to evict a member ends within ten; the rest is time to observe.
+const HOLD: &str = "15";
 
 const FAULTS: [&str; 10] = [
     "pause host WRITER",
