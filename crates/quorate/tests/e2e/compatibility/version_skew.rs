@@ -11,7 +11,7 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 #[test]
 fn a_cluster_that_needs_a_later_version_is_observed_but_not_changed() {
     let demo = Demo::with("e2e-version-skew", include_str!("../../../../../examples/replication.yaml"), HOSTS.len());
-    demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /srv/backup } } }\n    schemas:");
+    demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /srv } } }\n    schemas:");
     demo.apply().expect(0);
     let record = |host| serde_json::from_str::<Value>(&demo.sh(host, &format!("cat {RECORD}"))).unwrap();
     let written = json!({ "format": 2, "minimumVersion": "0.2.0", "version": VERSION });
