@@ -120,12 +120,12 @@ fn a_wrong_rule_is_detected(demo: &Demo) {
 /// With a probe that always passes, the virtual IP stays on a host whose gateway is down.
 fn a_wrong_probe_is_detected(demo: &Demo) {
     for host in HOSTS {
-        demo.sh(
-            host,
-            "python3 -c 'import json; p = \"/etc/quorate/agent.json\"; c = json.load(open(p)); \
-             [g.update(kind={\"unit\": {\"unit\": \"dbus.service\"}}) for g in c[\"gateway\"]]; \
-             json.dump(c, open(p, \"w\"))' && systemctl restart quorate-agent",
-        );
+        let path = "/etc/quorate/agent.json";
+        let mut config: Value = serde_json::from_str(&demo.sh(host, &format!("cat {path}"))).unwrap();
+        for probe in config["gateway"].as_array_mut().unwrap() {
+            probe["kind"] = serde_json::json!({ "unit": { "unit": "dbus.service" } });
+        }
+        demo.sh(host, &format!("cat > {path} <<'END' && systemctl restart quorate-agent\n{config}\nEND"));
     }
     crate::support::eventually("all is well again", std::time::Duration::from_secs(180), || demo.status().code == 0);
     let holder = demo.holders(&HOSTS, &demo.platform_vip())[0];
