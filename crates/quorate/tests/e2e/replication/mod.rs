@@ -101,6 +101,10 @@ impl Demo {
 
     /// Flushes the nftables ruleset on every host, as a firewall reload does.
     fn the_ruleset_is_flushed(&self, writer: &Writer) {
+        // Only the test needs the `nft` command.
+        if crate::support::on_bare_hosts() {
+            HOSTS.iter().for_each(|host| self.install(host, &["nftables"]));
+        }
         let primary = self.primary();
         HOSTS.iter().for_each(|host| drop(self.sh(host, "nft flush ruleset")));
         for host in HOSTS {
