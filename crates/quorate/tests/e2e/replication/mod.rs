@@ -103,7 +103,7 @@ impl Demo {
     fn the_ruleset_is_flushed(&self, writer: &Writer) {
         // Only the test needs the `nft` command.
         if crate::support::on_bare_hosts() {
-            HOSTS.iter().for_each(|host| self.install(host, &["nftables"]));
+            HOSTS.iter().for_each(|host| self.copy_program(host, "nft"));
         }
         let primary = self.primary();
         HOSTS.iter().for_each(|host| drop(self.sh(host, "nft flush ruleset")));

@@ -24,6 +24,12 @@ $apt -o Dir::State::status="$STATUS" install --download-only --no-install-recomm
 cd "$work"
 tar -c ./*.deb"#;
 
+/// Writes a flat archive of a program of this machine, with its libraries and their loader.
+const PACK: &str = r#"
+set -eu
+program=$(command -v "$1")
+tar -c --dereference --transform 's|.*/||' "$program" $(ldd "$program" | grep -o '/[^ ]*')"#;
+
 /// Configures Docker for a lab host, whose root is already an overlay, and which lacks keyrings and some cgroups.
 const DOCKER: &str = r#"set -e
 cat > /usr/local/bin/lab-crun <<'END'
@@ -42,6 +48,20 @@ impl Demo {
         self.sh(host, DOCKER);
         self.install(host, &["docker.io", "crun"]);
         self.sh(host, "systemctl start docker || { journalctl -u docker -n 20 >&2; false; }");
+    }
+
+    /// Copies a program of this machine to a host. A bare host cannot install packages, because it has no dpkg.
+    pub fn copy_program(&self, host: &str, name: &str) {
+        let packed = Command::new("sh").args(["-c", PACK, "pack", name]).output().unwrap();
+        assert!(packed.status.success(), "{}", String::from_utf8_lossy(&packed.stderr));
+        let (directory, wrapper) = (format!("/opt/{name}"), format!("/usr/local/bin/{name}"));
+        let run = format!("exec {directory}/ld-linux* --library-path {directory} {directory}/{name} \"$@\"");
+        let install = format!(
+            "mkdir -p {directory} && tar -x -C {directory} && printf '%s\\n' '#!/bin/sh' '{run}' > {wrapper} \
+             && chmod +x {wrapper}"
+        );
+        let output = self.lab.exec_with_stdin(host, &["sh", "-c", &install], &packed.stdout).unwrap();
+        assert_eq!(output.code, 0, "{host}: {}", output.stderr);
     }
 
     /// Installs packages and their dependencies on a host.
