@@ -21,8 +21,9 @@ pub(super) fn has_down_timer(at: HostFacts<'_>) -> bool {
     matches!(at.cluster.engines, Some(Engines::Image { .. })) || !at.facts.answers.values().any(lacks)
 }
 
+/// A damaged engine image reports an empty version. Every image has a keepalived with the timer.
 fn predates_down_timer(version: &str) -> bool {
-    version_numbers(version).lt([2, 2, 3])
+    !version.is_empty() && version_numbers(version).lt([2, 2, 3])
 }
 
 #[cfg(test)]
@@ -33,5 +34,6 @@ mod tests {
     fn the_down_timer_needs_keepalived_2_2_3() {
         let versions = ["1:2.0.19-2", "1:2.1.5-0.2+deb11u1", "2.2.2-9", "2.2.3", "1:2.2.7-1+b2", "1:2.3.3-1"];
         assert_eq!(versions.map(predates_down_timer), [true, true, true, false, false, false]);
+        assert!(!predates_down_timer(""), "repairing an image must not change the timers");
     }
 }
