@@ -43,9 +43,11 @@ COMMANDS = {
         exit $failed""",
     "fuzz": "scripts/fuzz",
     "soak": "cargo build --release --locked --package quorate && scripts/soak",
-    # Outside this tree, cargo does not read its settings for linking.
+    # Outside this tree, cargo does not read its settings for linking. The short soak is a drill.
     "installed": """tree=$PWD work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
-        (cd "$work" && cargo install --locked --root . --git "file://$tree" quorate) && QUORATE_PROGRAM=$work/bin/quorate demo/run""",
+        (cd "$work" && cargo install --locked --root . --git "file://$tree" quorate) || exit
+        export QUORATE_PROGRAM=$work/bin/quorate
+        demo/run && HOURS=0.05 scripts/soak""",
 }
 
 
