@@ -115,8 +115,8 @@ def run(batch: list[Check], ledger: Ledger, commit: str) -> None:
     part, tests = setup(batch[0]), {check.name.removeprefix("bare/"): check for check in batch}
     # CI makes a missing tool a failure. Without the test runner, there would be no results per test.
     settings = {"CI": "true", "CARGO_TERM_COLOR": "never", "FUZZ_SECONDS": os.environ.get("FUZZ_SECONDS") or "600"}
-    if not os.environ.get("CI"):
-        # CI also disables incremental compilation, which would rebuild the whole workspace.
+    if not os.environ.get("CI") and part not in ("downtime", "soak", "installed"):
+        # CI also disables incremental compilation, which would rebuild the whole workspace. Releases are not incremental.
         settings["CARGO_INCREMENTAL"] = os.environ.get("CARGO_INCREMENTAL", "1")
     if part in COMMANDS:
         command = ["bash", "-c", COMMANDS[part]]
