@@ -7,6 +7,7 @@ mod follow;
 mod incidents;
 mod merged_views;
 mod planned;
+mod roles;
 mod spans;
 mod stalls;
 #[cfg(test)]

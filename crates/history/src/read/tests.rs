@@ -1,5 +1,6 @@
 //! Tests of the timeline, incidents and availability, on records from simulated agents.
 
+mod roles;
 mod writes;
 
 use std::collections::BTreeMap;

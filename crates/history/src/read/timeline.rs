@@ -13,15 +13,13 @@ use super::merged_views::{OUTAGE_MERGE_MS, Views, for_each_period};
 use super::planned::mark_maintenance;
 use super::spans::{Span, spans};
 use super::stalls::{Stall, stalls};
-use super::{Records, causes};
-use crate::{AGENT_DETECTION_MS, WRITER};
+use super::{Records, causes, roles};
+use crate::AGENT_DETECTION_MS;
 
 /// A shorter gap in the observation, such as a restart of the only agent, gets no entry.
 const MIN_REPORTED_GAP_MS: i64 = 30_000;
 /// A host that keeps recording for this long after it became unreachable is partitioned, not down.
 const STILL_RUNNING_MS: i64 = 2000;
-/// A role release and an acquisition within this time count as one move.
-const MOVE_MS: i64 = 30_000;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Timeline {
@@ -38,7 +36,7 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     let mut events = from_views(&spans, &stalls);
     let actions = from_actions(records);
     let in_order = |role| order_before_effect(order_after_cause(role, &events, &actions), &events);
-    let roles: Vec<_> = from_roles(records).into_iter().map(in_order).collect();
+    let roles: Vec<_> = roles::entries(records, &events).into_iter().map(in_order).collect();
     events.extend(roles);
     events.extend(stalls.iter().map(Stall::entry));
     events.extend(actions);
@@ -168,56 +166,6 @@ fn from_actions(records: &Records<'_>) -> Vec<Entry> {
             .with_duration(start_ms.map(|start_ms| at_ms - start_ms))
     });
     started.chain(ended).collect()
-}
-
-fn from_roles(records: &Records<'_>) -> Vec<Entry> {
-    let mut entries: Vec<Option<Entry>> = Vec::new();
-    let mut holders: HashMap<&str, &str> = HashMap::new();
-    let mut releases: HashMap<&str, usize> = HashMap::new();
-    for &Record { at_ms, host, event } in &records.sorted {
-        let entry = |kind, note: Note, role: &str| {
-            let note = match role.strip_prefix("vip-") {
-                Some(endpoint) => note.with("type", "address").with("name", endpoint),
-                None if role == WRITER => note.with("type", WRITER),
-                None => note.with("type", "other").with("component", role_component(role)),
-            };
-            Some(
-                Entry::new(*at_ms, kind, note.with("role", role)).with_host(host).with_component(&role_component(role)),
-            )
-        };
-        match event {
-            Event::RoleHeld(role) => drop(holders.insert(role, host)),
-            Event::RoleAcquired(role) => {
-                if let Some(index) = releases.remove(role.as_str()) {
-                    entries[index].take_if(|release| at_ms - release.at_ms <= MOVE_MS);
-                }
-                entries.push(match holders.insert(role, host).filter(|previous| previous != host) {
-                    Some(previous) => {
-                        let kind = if role == WRITER { Kind::Failover } else { Kind::RoleAcquired };
-                        entry(kind, Note::new("history-role-moved").with("from", previous).with("to", host), role)
-                    }
-                    None => entry(Kind::RoleAcquired, Note::new("history-role-acquired").with("to", host), role),
-                });
-            }
-            // If another host has acquired the role already, that entry covers this.
-            Event::RoleReleased(role) if holders.get(role.as_str()).is_none_or(|holder| holder == host) => {
-                holders.insert(role, host);
-                releases.insert(role, entries.len());
-                entries.push(entry(Kind::RoleReleased, Note::new("history-role-released").with("from", host), role));
-            }
-            _ => {}
-        }
-    }
-    entries.into_iter().flatten().collect()
-}
-
-fn role_component(role: &str) -> String {
-    match role.split_once('-') {
-        Some(("vip", _)) => components::VIP.to_owned(),
-        Some(("service", name)) => components::service_leaf(name),
-        _ if role == WRITER => model::Capability::Database.id().to_owned(),
-        _ => role.to_owned(),
-    }
 }
 
 /// The ongoing host failures, outages and healing, each with its start time unless that precedes the records.

@@ -39,6 +39,7 @@ note-history-role-moved = { $type ->
         [address] the virtual IP of { $name } moved from { $from } to { $to }
        *[other] leadership of { $component } moved from { $from } to { $to }
     }
+note-history-address-duplicated = { $host } is cut off and has also claimed the virtual IP of { $name }, which { $holder } still holds
 note-history-role-released = { $type ->
         [writer] { $from } is no longer the database primary
         [address] { $from } released the virtual IP of { $name }

@@ -39,6 +39,7 @@ note-history-role-moved = { $type ->
         [address] { $name } 的虚拟 IP 从 { $from } 漂移到 { $to }
        *[other] { $component } 的 leader 从 { $from } 切换到 { $to }
     }
+note-history-address-duplicated = { $host } 已被隔离，也占用了 { $name } 的虚拟 IP；{ $holder } 仍持有该地址
 note-history-role-released = { $type ->
         [writer] { $from } 不再是数据库主库
         [address] { $from } 释放了 { $name } 的虚拟 IP
