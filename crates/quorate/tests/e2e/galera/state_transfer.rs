@@ -7,7 +7,7 @@ use crate::support::{Demo, eventually};
 fn a_full_state_transfer_is_recorded_in_the_history() {
     let mut scene = Scene::new(Demo::deployed("e2e-galera-copied"), Mode::Galera);
     scene.begin();
-    let has_copy = || scene.history().to_string().contains("history-galera-copied");
+    let has_copy = || scene.demo.run(&["history", "--json"]).expect(0).stdout.contains("history-galera-copied");
     scene.demo.sh(scene.member, "systemctl restart mariadb");
     scene.await_health();
     assert!(!has_copy());
