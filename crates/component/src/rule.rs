@@ -153,13 +153,16 @@ impl Rule {
     /// The candidates for a single active role, whose holder all clients must reach. Members that forward requests, as
     /// etcd's do, are not included.
     pub fn leader_candidates(&self) -> Vec<&HostName> {
+        self.leader_group().into_iter().map(|(_, host)| host).collect()
+    }
+
+    /// The leaves of the [`Self::leader_candidates`].
+    pub fn leader_group(&self) -> Vec<(&str, &HostName)> {
         match self {
             Self::Up { .. } | Self::Outside(_) => vec![],
-            Self::Quorum { recounts: true, .. } | Self::Succession { .. } => {
-                self.leaves().into_iter().map(|(_, host)| host).collect()
-            }
+            Self::Quorum { recounts: true, .. } | Self::Succession { .. } => self.leaves(),
             Self::All(of) | Self::Any(of) | Self::AtLeast { of, .. } | Self::Quorum { recounts: false, of } => {
-                of.iter().flat_map(Self::leader_candidates).collect()
+                of.iter().flat_map(Self::leader_group).collect()
             }
         }
     }

@@ -269,6 +269,9 @@ fn expected_by_rule(cluster: &Cluster, capability: Capability, rule: &Rule, tria
         let in_failsafe = capability == Capability::Database && may_serve_without_etcd(cluster, rule, &lost);
         return if in_failsafe || holds_with(Losses::AtOnceAtBest, &lost) { Expected::Open } else { Expected::Lost };
     }
+    if may_not_rejoin(rule, trial, &lost) {
+        return Expected::Open;
+    }
     // A host in neither group reaches both. If either group could form a quorum with it, the previous leader's group
     // continues. If that is the near group, the clients lose the capability.
     if let Some(partition) = &trial.partition {
@@ -290,6 +293,15 @@ fn expected_by_rule(cluster: &Cluster, capability: Capability, rule: &Rule, tria
     // With a second simultaneous fault, the holder before the faults does not predict the holder after them.
     let has_second_fault = trial.faults.len() > 1 || trial.partition.is_some();
     if has_second_fault { Expected::Open } else { Expected::LostIfHeld(captured) }
+}
+
+/// A database server that has crashed counts again only once the rest of its group has admitted it. If the group has
+/// lost another member at the same time, it may be unable to.
+fn may_not_rejoin(rule: &Rule, trial: &Trial, lost: &LossSet<'_>) -> bool {
+    let group = rule.leader_group();
+    let has_crashed = |c: &str, h: &HostName| group.contains(&(c, h)) && trial.crashes(c, h);
+    group.iter().any(|(c, h)| !lost.is_up(c, h))
+        && !rule.holds(Losses::AtOnce, &|c, h| lost.is_up(c, h) && !has_crashed(c, h))
 }
 
 /// The rules do not count on failsafe mode, in which a primary keeps serving while all database agents confirm it.

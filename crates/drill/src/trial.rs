@@ -102,6 +102,14 @@ impl Trial {
         self
     }
 
+    /// Whether the trial kills the server that has this component's data. The host restarts it immediately.
+    pub(crate) fn crashes(&self, component: &str, host: &HostName) -> bool {
+        let data_unit = components::by_leaf(component).and_then(|component| component.data_unit());
+        self.faults.iter().filter(|fault| fault.host == *host).any(
+            |fault| matches!(&fault.how, InjectionMethod::Fault(Fault::Kill { unit }) if Some(unit.as_str()) == data_unit),
+        )
+    }
+
     /// Whether the trial degrades a member that keeps running, and so may keep an active role.
     pub fn degrades_member(&self) -> bool {
         let degrades =

@@ -126,6 +126,16 @@ fn role_dependent_outcomes_are_distinguished_from_certain_losses() {
     );
     assert_eq!(predict_database(&cluster, "stop etcd node1 + stop etcd node2"), Expected::Open, "failsafe mode");
     assert_eq!(predict_database(&cluster, "stop etcd node1 + kill host node2"), Expected::Lost);
+    for (fault, expected) in [
+        ("kill replication node3 + freeze replication node2", Expected::Open),
+        ("kill replication node3 + kill host node2", Expected::Open),
+        ("kill replication node3 + kill replication node2", Expected::Serves),
+        ("kill replication node3 + stop gateway node2", Expected::Serves),
+        ("kill etcd node3 + kill host node2", Expected::Serves),
+    ] {
+        assert_eq!(predict_database(&cluster, fault), expected, "{fault}");
+    }
+    assert_eq!(predict_database(&example("three-node"), "kill galera node1 + kill host node2"), Expected::Open);
     let both = "freeze replication node1 + freeze replication node2";
     assert_eq!(predict_database(&example("cloudpods-3"), both), Expected::Lost);
     assert_eq!(predict_database(&example("three-node"), "freeze galera node1 + freeze galera node2"), Expected::Lost);
