@@ -10,7 +10,7 @@ mod verdict;
 
 pub use lab::{CancelUndo, Lab, LabFault};
 pub use prediction::{AddressHolders, CapabilityPrediction, Expected, Holders, Prediction, Reads};
-pub use report::{Downtime, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
+pub use report::{Downtime, Hold, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
 pub use soak::soak;
 pub use trial::{
     ALWAYS_EXERCISED, AllowedMethods, HostFault, InjectionMethod, ParseFaultError, Partition, Trial, parse, trials,

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use wire::code;
 
 use crate::prediction::Prediction;
-use crate::verdict::{Difference, Observation};
+use crate::verdict::{Difference, Observation, differences};
 
 /// The result of a drill. `--json` prints it, and the HTML report renders it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -56,7 +56,26 @@ pub struct TrialReport {
     pub timeline: Timeline,
 }
 
+/// Whether a fault lasted until its effect on availability was decided.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hold {
+    Complete,
+    Interrupted,
+}
+
 impl TrialReport {
+    /// Sets the outcome. An interrupted trial cannot pass, but its findings about data and recovery still fail it.
+    pub fn judge(&mut self, observation: Observation, hold: Hold) {
+        self.differences = differences(&self.prediction, &observation);
+        self.differences.retain(|it| hold == Hold::Complete || !matches!(it, Difference::Capability { .. }));
+        self.observation = Some(observation);
+        self.outcome = match hold {
+            _ if !self.differences.is_empty() => Outcome::Failed,
+            Hold::Complete => Outcome::Passed,
+            Hold::Interrupted => Outcome::NotRun(wire::Note::new(code::DRILL_STOPPED)),
+        };
+    }
+
     /// Whether the capability should have served, given the observed address holders. `Some(None)` if either outcome is
     /// valid, and `None` if there is no prediction for it.
     pub fn expected_to_serve(&self, capability: Capability) -> Option<Option<bool>> {
@@ -129,7 +148,7 @@ impl Report {
     /// counts as 0.
     pub fn downtimes(&self) -> Vec<Downtime> {
         let mut found: BTreeMap<Capability, Vec<f64>> = BTreeMap::new();
-        for trial in &self.trials {
+        for trial in self.trials.iter().filter(|trial| !matches!(trial.outcome, Outcome::NotRun(_))) {
             let Some(observation) = &trial.observation else { continue };
             for seen in &observation.capabilities {
                 let must_serve = trial.expected_to_serve(seen.capability) == Some(Some(true));

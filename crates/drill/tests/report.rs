@@ -2,7 +2,7 @@
 
 use components::Capability::{self, Database, Ingress};
 use drill::{
-    CapabilityObservation, CapabilityPrediction, Downtime, Expected, Holders, NotTested, Observation, Observed,
+    CapabilityObservation, CapabilityPrediction, Downtime, Expected, Hold, Holders, NotTested, Observation, Observed,
     Outcome, Prediction, Reads, Report, Settings, Timeline, Trial, TrialReport,
 };
 use wire::Note;
@@ -91,6 +91,23 @@ fn a_drill_that_was_cut_short_has_not_passed() {
         report.not_tested.push(NotTested { what: "kill host node2".into(), why: Note::new(why) });
         assert_eq!(report.passed(), expected, "{why}");
     }
+}
+
+#[test]
+fn an_interrupted_trial_fails_only_for_reasons_other_than_availability() {
+    let judged = |observed, residue: &[&str], hold| {
+        let mut trial = trial(Outcome::Passed, &[(Database, true, observed, None)]);
+        let mut observation = trial.observation.take().unwrap();
+        observation.residue = residue.iter().map(|it| (*it).to_owned()).collect();
+        trial.judge(observation, hold);
+        trial.outcome
+    };
+    let stopped = Outcome::NotRun(Note::new("drill-stopped"));
+    assert_eq!(judged(Observed::Served, &[], Hold::Complete), Outcome::Passed);
+    assert_eq!(judged(Observed::Lost, &[], Hold::Complete), Outcome::Failed);
+    assert_eq!(judged(Observed::Served, &[], Hold::Interrupted), stopped);
+    assert_eq!(judged(Observed::Lost, &[], Hold::Interrupted), stopped);
+    assert_eq!(judged(Observed::Served, &["a rule"], Hold::Interrupted), Outcome::Failed);
 }
 
 #[test]

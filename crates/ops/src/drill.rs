@@ -73,6 +73,9 @@ pub struct DrillOutcome {
     pub report: Report,
     /// Contains the predictions, the clients' histories and `report.json`.
     pub directory: PathBuf,
+    /// The drill has not passed only because the operator stopped it.
+    #[serde(skip)]
+    pub interrupted: bool,
 }
 
 pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions) -> Result<DrillOutcome, Failure> {
@@ -135,7 +138,9 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     let report = session.phase(Phase::Drill, async { tokio::task::spawn_blocking(conduct).await }).await;
     let report = report.map_err(|error| Failure::failed(error.to_string()))?;
     write_private(&directory.join("report.json"), &serde_json::to_vec_pretty(&report).unwrap_or_default())?;
-    Ok(DrillOutcome { report, directory })
+    let has_failed = report.trials.iter().any(|trial| trial.outcome == drill::Outcome::Failed);
+    let interrupted = session.is_cancelled() && !report.passed() && !has_failed;
+    Ok(DrillOutcome { report, directory, interrupted })
 }
 
 /// The trials to run, and those that are omitted because they are predicted to cause an outage.

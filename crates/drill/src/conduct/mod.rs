@@ -28,9 +28,9 @@ use wire::{Note, code};
 
 use crate::checker;
 use crate::prediction::{Expected, Prediction};
-use crate::report::{NotTested, Outcome, Report, Settings, TrialReport};
+use crate::report::{Hold, NotTested, Outcome, Report, Settings, TrialReport};
 use crate::trial::ALWAYS_EXERCISED;
-use crate::verdict::{Observation, differences};
+use crate::verdict::Observation;
 use crate::workload::{Pace, Platform, Targets, Workload, WorkloadData};
 
 /// Connects to the hosts. A drill reconnects before each trial, because faults break connections.
@@ -200,12 +200,9 @@ impl Conductor<'_> {
             timeline: Default::default(),
         };
         match self.run_fault(number, &mut report.prediction, not_tested) {
-            Ok((observation, timeline)) => {
-                report.differences = differences(&report.prediction, &observation);
-                if !report.differences.is_empty() {
-                    report.outcome = Outcome::Failed;
-                }
-                (report.observation, report.timeline) = (Some(observation), timeline);
+            Ok((observation, timeline, hold)) => {
+                report.timeline = timeline;
+                report.judge(observation, hold);
             }
             Err(note) => report.outcome = Outcome::NotRun(note),
         }
@@ -218,7 +215,7 @@ impl Conductor<'_> {
         number: usize,
         prediction: &mut Prediction,
         not_tested: &mut Vec<NotTested>,
-    ) -> Result<(Observation, crate::report::Timeline), Note> {
+    ) -> Result<(Observation, crate::report::Timeline, Hold), Note> {
         let mut fleet = self.connect_all()?;
         let facts = self
             .runtime
@@ -284,7 +281,7 @@ impl Conductor<'_> {
         };
         (self.on_progress)(ProgressEvent::Broken);
         let injected = workload.now();
-        let window_start = self.hold_fault(&workload, prediction, &capabilities, injected);
+        let (window_start, hold) = self.hold_fault(&workload, prediction, &capabilities, injected);
 
         workload.mark("undo");
         let undone = workload.now();
@@ -324,7 +321,7 @@ impl Conductor<'_> {
             not_well: recovery.err().unwrap_or_default(),
             residue: leftovers,
         };
-        Ok((observation, observe::timeline(&history, &capabilities)))
+        Ok((observation, observe::timeline(&history, &capabilities), hold))
     }
 
     /// Retries until all hosts are connected or the time is up. Otherwise, a briefly busy host would stay missing.
@@ -381,7 +378,7 @@ impl Conductor<'_> {
         prediction: &Prediction,
         capabilities: &[Capability],
         injected: u64,
-    ) -> u64 {
+    ) -> (u64, Hold) {
         let mut window_start = injected + self.settings.hold_ms.saturating_sub(self.settings.window_ms) * 1000;
         let mut end = injected + self.settings.hold_ms * 1000;
         let mut may_repeat = true;
@@ -396,7 +393,7 @@ impl Conductor<'_> {
                 |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(outage_threshold(c)));
             let has_unpredicted_outage =
                 now > window_start + 1_000_000 && capabilities.iter().any(|c| must_serve(c) && is_unavailable(*c));
-            if now >= end && !self.is_stopped() && !has_unpredicted_outage && may_repeat {
+            if now >= end && !has_unpredicted_outage && may_repeat {
                 may_repeat = false;
                 let history = workload.snapshot();
                 if capabilities
@@ -408,8 +405,10 @@ impl Conductor<'_> {
                     continue;
                 }
             }
-            if now >= end || self.is_stopped() || has_unpredicted_outage {
-                return window_start.min(now.saturating_sub(1_000_000));
+            let is_decided = now >= end || has_unpredicted_outage;
+            if is_decided || self.is_stopped() {
+                let hold = if is_decided { Hold::Complete } else { Hold::Interrupted };
+                return (window_start.min(now.saturating_sub(1_000_000)), hold);
             }
             std::thread::sleep(POLL_INTERVAL);
         }

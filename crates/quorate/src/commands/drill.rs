@@ -23,7 +23,8 @@ pub async fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         hold_s: args.hold,
         interval: Duration::from_millis(args.interval),
     };
-    let DrillOutcome { report, directory } = ops::drill::drill(&session, &file, options).await?;
+    let DrillOutcome { report, directory, interrupted } = ops::drill::drill(&session, &file, options).await?;
+    terminal::audit::record_stopped(interrupted);
     let html = args.html.clone().unwrap_or_else(|| directory.join("report.html"));
     files::write_html(&html, &report::drill::page(&report, texts))?;
     if args.json {

@@ -19,7 +19,7 @@ static COMMAND: OnceLock<String> = OnceLock::new();
 static ACTION: OnceLock<Action> = OnceLock::new();
 /// Tracks whether a change was attempted. It is global, because a command may open several sessions.
 static CHANGES: LazyLock<ChangeTracker> = LazyLock::new(ChangeTracker::default);
-/// Whether the operator stopped the latest run. Such a run has the same exit code as a failed one.
+/// Whether the operator stopped the latest run or drill, which then has the same exit code as a failed one.
 static RUN_STOPPED: AtomicBool = AtomicBool::new(false);
 
 /// Stores the command line. No option takes a secret as its value, so the arguments need no redaction.
@@ -41,7 +41,11 @@ pub fn attempted_change() -> bool {
 }
 
 pub(super) fn record_run(report: &Report) {
-    RUN_STOPPED.store(!report.is_complete() && report::run::only_stopped(&report.outcomes), Ordering::Relaxed);
+    record_stopped(!report.is_complete() && report::run::only_stopped(&report.outcomes));
+}
+
+pub fn record_stopped(is_stopped: bool) {
+    RUN_STOPPED.store(is_stopped, Ordering::Relaxed);
 }
 
 pub fn finish(code: ExitCode) {

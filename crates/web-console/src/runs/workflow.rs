@@ -269,12 +269,11 @@ async fn drill(context: &Context, faults: Vec<String>, expect_loss: bool, texts:
     let Context { session, file, run } = context;
     let trials = if faults.is_empty() { Trials::All { order: 1, hosts_only: false } } else { Trials::Named(faults) };
     let options = DrillOptions { allow_outage: expect_loss, ..DrillOptions::new(trials) };
-    let DrillOutcome { report, directory } = ops::drill::drill(session, file, options).await?;
+    let DrillOutcome { report, directory, interrupted } = ops::drill::drill(session, file, options).await?;
     let (path, page) = (directory.join("report.html"), report::drill::page(&report, texts));
-    let has_failed = report.trials.iter().any(|trial| trial.outcome == drill::Outcome::Failed);
     let outcome = match report.passed() {
         true => Outcome::Succeeded,
-        false if session.is_cancelled() && !has_failed => Outcome::Interrupted,
+        false if interrupted => Outcome::Interrupted,
         false => Outcome::Failed,
     };
     run.write(|transcript| transcript.end_drill(report));

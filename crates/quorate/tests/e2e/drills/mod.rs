@@ -1,6 +1,7 @@
 //! `quorate drill` confirms correct predictions, and detects a deliberately wrong rule and probe.
 
 pub mod faults;
+mod interruption;
 mod partial_faults;
 mod soak;
 
@@ -97,6 +98,7 @@ fn drill_results_match_predictions_on_three_galera_hosts() {
 
     let refused = demo.drill(&["--fault", pair]).expect(2);
     assert!(refused.stderr.contains("--expect-loss"), "{}", refused.stderr);
+    interruption::an_interrupted_drill_does_not_pass(&demo);
     a_wrong_rule_is_detected(&demo);
     a_wrong_probe_is_detected(&demo);
 }
