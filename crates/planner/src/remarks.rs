@@ -87,13 +87,14 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
             .filter(|_| components::installer_account(after).is_none() && !after.database_members().is_empty()),
     );
     if !schemas.is_empty() || !accounts.is_empty() {
-        let statements = schemas.iter().map(|s| format!("DROP DATABASE `{s}`;"));
+        let statements = schemas.iter().map(|s| format!("DROP DATABASE IF EXISTS `{s}`;"));
         let hosts_of = |user: &str| {
             let account = before.database.iter().flat_map(|d| &d.accounts).find(|a| a.user == user);
             account.map_or_else(|| vec!["%".to_owned()], |a| a.hosts.clone())
         };
-        let users =
-            accounts.iter().flat_map(|a| hosts_of(a).into_iter().map(move |host| format!("DROP USER '{a}'@'{host}';")));
+        let users = accounts
+            .iter()
+            .flat_map(|a| hosts_of(a).into_iter().map(move |host| format!("DROP USER IF EXISTS '{a}'@'{host}';")));
         let statements = users.chain(statements);
         remarks.push(
             Note::new("plan-data-stay")
@@ -267,7 +268,7 @@ mod tests {
             ["plan-address-moves", "plan-address-known"]
         );
         let notes = remarks(&platform_owned, &changed("kind: cloudpods, version: 3.11.9", "kind: rainbond"));
-        assert_eq!(notes[0].args["statements"], "DROP USER 'quorate-installer'@'%';");
+        assert_eq!(notes[0].args["statements"], "DROP USER IF EXISTS 'quorate-installer'@'%';");
     }
 
     #[test]
@@ -322,7 +323,10 @@ mod tests {
         let announced = announced("- { name: platform } ", "- { name: other } ");
         assert_eq!(announced.len(), 2);
         assert_eq!(announced[0], "plan-schemas-empty new=other old=platform");
-        assert!(announced[1].contains("DROP USER 'platform'@'%'; DROP DATABASE `platform`;"), "{announced:?}");
+        assert!(
+            announced[1].contains("DROP USER IF EXISTS 'platform'@'%'; DROP DATABASE IF EXISTS `platform`;"),
+            "{announced:?}"
+        );
     }
 
     #[test]

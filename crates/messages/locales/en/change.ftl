@@ -67,7 +67,7 @@ note-plan-backups-stop = { $kind ->
     } backups will stop. Existing backups are kept, but later changes cannot be restored
 note-plan-notifications-stop = notifications will no longer be sent through { $channels }
 note-plan-ports-close = { $ports } will no longer be published: update or stop the clients that still connect there
-note-plan-data-stay = removed from the cluster file but kept in the database (schemas: { $schemas }; accounts: { $accounts }). The accounts can still log in. To drop them and their data, run: { $statements }
+note-plan-data-stay = removed from the cluster file but kept in the database if they exist (schemas: { $schemas }; accounts: { $accounts }). The accounts can still log in. To drop them and their data, run: { $statements }
 note-address-moves = changing the address of { $endpoints }: adding the new address, updating the names, then removing the old address
 note-settling = waiting up to { $seconds } s for the cluster to become healthy{ $host ->
     [none] {""}

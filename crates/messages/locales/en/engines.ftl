@@ -25,7 +25,7 @@ note-preflight-disk-filling = filesystem { $mount } is { $used } % full: { $free
        *[other] {" "}(binary logs use { $logs } MiB)
     }. Free or add space
 note-database-connections-used-up = all database connections are in use: clients are being rejected. Check applications for connection leaks, or raise `maxConnections`
-note-schemas-missing = configured schemas are missing from the database: { $schemas }. Restore a dropped schema with `quorate backup restore db`, or recreate it empty with `quorate apply`
+note-schemas-missing = configured schemas are missing from the database: { $schemas }. If a schema is new, `quorate apply` creates it. If it was dropped, restore it with `quorate backup restore db`, because `apply` would recreate it empty
 note-database-connections-nearly = { $taken } of { $limit } database connections are in use: new clients may be queued or rejected. Check applications for connection leaks, or raise `maxConnections`
 note-preflight-setting-fixed = cannot change `{ $setting }` on an existing database: it determines the storage format. Restore the previous value, or import a dump into a new cluster
 

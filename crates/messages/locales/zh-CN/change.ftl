@@ -64,7 +64,7 @@ note-plan-backups-stop = { $kind ->
     }将停止。已有备份会保留，但此后的变更无法恢复
 note-plan-notifications-stop = 将不再通过 { $channels } 发送通知
 note-plan-ports-close = { $ports } 将不再发布：请更新或停止仍在使用这些端口的客户端
-note-plan-data-stay = 文件不再列出这些库：{ $schemas }；以及这些账号：{ $accounts }。它们会留在数据库服务器上，账号仍可登录。如需连同数据一起删除：{ $statements }
+note-plan-data-stay = 文件不再列出这些库：{ $schemas }；以及这些账号：{ $accounts }。如果已经创建，它们会留在数据库服务器上，账号仍可登录。如需连同数据一起删除：{ $statements }
 note-address-moves = { $endpoints } 的地址将改变：先添加新地址，再更新域名，最后移除旧地址
 note-settling = 最多等待 { $seconds } 秒，直到集群健康{ $host ->
     [none] {""}

@@ -25,7 +25,7 @@ note-preflight-disk-filling = { $mount } 所在磁盘已使用 { $used } %，还
    *[other] ，二进制日志占用 { $logs } MiB
 }；请清理或扩容
 note-database-connections-used-up = 数据库的连接已全部占用：客户端会被拒绝；请检查应用是否存在连接泄漏，或调大 `maxConnections`
-note-schemas-missing = 数据库中缺少集群文件所列的 { $schemas }：如果是被误删，可用 `quorate backup restore db` 从备份恢复；`quorate apply` 会重新创建一个空库
+note-schemas-missing = 数据库中缺少集群文件所列的 { $schemas }：如果是新增的库，`quorate apply` 会创建它；如果是被误删，请用 `quorate backup restore db` 从备份恢复，因为 `apply` 只会重新创建一个空库
 note-database-connections-nearly = 数据库的 { $limit } 个连接已占用 { $taken } 个：新的客户端已经或即将等待、被拒绝；请检查应用是否存在连接泄漏，或调大 `maxConnections`
 note-preflight-setting-fixed = `{ $setting }` 决定数据库如何存储数据，已有数据时不能更改。请改回集群现有的值；如需其他值，请把转储导入新集群
 
