@@ -17,6 +17,8 @@ pub struct Descriptor {
     pub engine: Option<Engine>,
     /// The component's Debian packages, for the engine image and for lab hosts.
     pub packages: &'static [Package],
+    /// The component whose steps deploy this one, if it has no steps of its own.
+    pub deployed_with: Option<&'static str>,
     pub order: Order,
     pub rollout: Rollout,
     /// Its files are installed together with the restart, and reverted if the restart fails.
@@ -55,6 +57,7 @@ impl Descriptor {
             messages: Messages { english: "", chinese: "" },
             engine: None,
             packages: &[],
+            deployed_with: None,
             order: Order::ANY,
             rollout,
             rolls_back: false,

@@ -83,6 +83,8 @@ pub fn select(sources: &[LogSource], name: Option<&str>) -> Result<Units, Note> 
         collect(&|source, _| is_part(source, name)),
         collect(&|source, _| source == service_leaf(name)),
         collect(&|_, unit| unit == name || unit.strip_suffix(".service") == Some(name)),
+        // The unit of a component that is deployed with another one.
+        collect(&|_, unit| unit == format!("quorate-{name}.service")),
     ];
     candidates.into_iter().find(|units| !units.is_empty()).ok_or_else(|| {
         let names: BTreeSet<_> = sources.iter().map(|source| source.name.as_str()).collect();
@@ -115,6 +117,7 @@ mod tests {
             (Some("galera"), 3, "mariadb.service", "etcd.service"),
             (Some("mariadb"), 3, "mariadb.service", "etcd.service"),
             (Some("quorate-import"), 3, "quorate-import.service", "mariadb.service"),
+            (Some("watchdog"), 3, "quorate-watchdog.service", "quorate-agent.service"),
             (Some("vip"), 3, "keepalived.service", "etcd.service"),
             (None, 3, "quorate-agent.service", "ssh.service"),
         ] {

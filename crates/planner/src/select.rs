@@ -1,6 +1,7 @@
 //! Selects a part of a plan: `--only etcd`, `--only node2`, `--only etcd/node2`, `--only etcd/node2/run`, `--except
 //! etcd/node2`, `-j 1,2`, `-j 3+`.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use model::HostName;
@@ -76,6 +77,12 @@ pub fn select(mut plan: Plan, selection: &Selection) -> Plan {
     plan
 }
 
+/// Replaces a component that has no steps with the one that deploys it.
+fn step_name(name: &str) -> Cow<'_, str> {
+    let descriptor = components::by_leaf(name).map(|component| component.descriptor());
+    descriptor.and_then(|it| Some(name.replacen(it.id, it.deployed_with?, 1))).map_or(name.into(), Cow::Owned)
+}
+
 fn wants(selection: &Selection, step: &Step) -> bool {
     selection.wants(&step.component, &step.host, step.stage)
 }
@@ -89,7 +96,7 @@ impl Selection {
     fn wants(&self, component: &str, host: &HostName, stage: Stage) -> bool {
         let on_host = format!("{component}/{host}");
         let step = format!("{on_host}/{}", stage.id());
-        let matches = |name: &String| [component, host.as_str(), &on_host, &step].contains(&name.as_str());
+        let matches = |name: &String| [component, host.as_str(), &on_host, &step].contains(&&*step_name(name));
         let number = components::component_number(component);
         let is_included = self.only.is_empty() || self.only.iter().any(matches);
         let is_in_range = self.numbers.is_empty() || self.numbers.iter().any(|(a, b)| (*a..=*b).contains(&number));
@@ -100,6 +107,15 @@ impl Selection {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_watchdog_selects_the_steps_that_deploy_it() {
+        let covers = |only: &str, component| {
+            Selection { only: vec![only.to_owned()], ..Selection::default() }.covers(component, &"node1".into())
+        };
+        assert!(covers("watchdog", "agent") && covers("watchdog/node1", "agent"));
+        assert!(!covers("watchdog", "etcd") && !covers("watchdog/node2", "agent"));
+    }
 
     #[test]
     fn step_number_lists_and_ranges_are_parsed() {

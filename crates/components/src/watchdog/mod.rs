@@ -90,6 +90,7 @@ fn probe(kind: ProbeKind) -> Probe {
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
+    deployed_with: Some(ids::AGENT),
     ..Descriptor::stateless(ID, Rollout::NonDisruptive)
 };
 
