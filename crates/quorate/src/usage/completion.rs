@@ -11,6 +11,8 @@ use crate::args::Shell;
 /// The environment variable that requests completion and names the shell.
 const COMPLETE_VARIABLE: &str = "QUORATE_COMPLETE";
 const PROGRAM: &str = "quorate";
+/// zsh loads an installed script on the first Tab, and expects that run to complete the word too.
+const ZSH_AUTOLOAD: &str = "if [[ $funcstack[1] = _quorate ]]; then \"$_comps[quorate]\" \"$@\"; fi\n";
 
 /// Answers a completion request. Returns `false` if there is none.
 pub fn try_complete(texts: &Texts) -> bool {
@@ -22,15 +24,15 @@ pub fn try_complete(texts: &Texts) -> bool {
 
 /// `quorate completions`: prints the registration script for a shell.
 pub fn register(shell: Shell) -> Result<ExitCode, Failure> {
-    let shell: &dyn EnvCompleter = match shell {
-        Shell::Bash => &Bash,
-        Shell::Zsh => &Zsh,
-        Shell::Fish => &Fish,
+    let (shell, suffix): (&dyn EnvCompleter, _) = match shell {
+        Shell::Bash => (&Bash, ""),
+        Shell::Zsh => (&Zsh, ZSH_AUTOLOAD),
+        Shell::Fish => (&Fish, ""),
     };
     let mut script = Vec::new();
     shell
         .write_registration(COMPLETE_VARIABLE, PROGRAM, PROGRAM, PROGRAM, &mut script)
         .map_err(|e| Failure::failed(e.to_string()))?;
-    print!("{}", String::from_utf8_lossy(&script));
+    print!("{}{suffix}", String::from_utf8_lossy(&script));
     Ok(ExitCode::SUCCESS)
 }

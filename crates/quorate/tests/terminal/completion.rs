@@ -66,20 +66,24 @@ fn the_zsh_completion_script_works() {
     if !without_lab::has_tool("zsh") {
         return;
     }
-    let place = TestDir::new();
     let typing = r#"
         zmodload zsh/zpty
         zpty shell zsh -f -i
-        zpty -w shell 'autoload compinit; compinit -u -D; source <(quorate completions zsh); print READY$?'
+        zpty -w shell 'autoload compinit; SETUP; print READY$?'
         zpty -r shell said '*READY[0-9]*'
         zpty -w shell $'quorate plan --only gal\t\C-aprint -r -- GOT$? \C-e END$?'
         zpty -r shell said '*END[0-9]*'
         print -r -- $said
     "#;
-    std::fs::write(place.path().join("typing"), typing).unwrap();
-    let ended =
-        place.shell(r#"mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH timeout 60 zsh -f typing"#);
-    assert!(ended.stdout.contains("GOT0 quorate plan --only galera END0"), "{ended:?}");
+    let sourced = "compinit -u -D; source <(quorate completions zsh)";
+    let installed = "quorate completions zsh > bin/_quorate; fpath=($PWD/bin $fpath); compinit -u -D";
+    for setup in [sourced, installed] {
+        let place = TestDir::new();
+        std::fs::write(place.path().join("typing"), typing.replace("SETUP", setup)).unwrap();
+        let ended =
+            place.shell(r#"mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH timeout 60 zsh -f typing"#);
+        assert!(ended.stdout.contains("GOT0 quorate plan --only galera END0"), "{setup}: {ended:?}");
+    }
 }
 
 #[test]
@@ -89,6 +93,7 @@ fn there_is_a_manual_page_for_each_command() {
     let page = |name: &str| std::fs::read_to_string(place.path().join("share/man1").join(name)).unwrap();
     assert!(page("quorate.1").contains("quorate"));
     assert!(page("quorate-plan.1").contains("diff for every file"));
+    assert!(page("quorate-plan.1").contains(concat!("quorate ", env!("CARGO_PKG_VERSION"))));
     assert!(page("quorate-backup-restore-db.1").contains("live database"));
     assert!(!place.path().join("share/man1/quorate-helper.1").exists(), "internal commands have no manual page");
 }
