@@ -37,11 +37,13 @@ class Release(unittest.TestCase):
         for name in ["release", "common"]:
             shutil.copy(SCRIPTS / name, self.directory / "scripts")
         (self.directory / "Cargo.toml").write_text('version = "1.2.3"\n')
+        (self.directory / "CHANGELOG.md").write_text("## 1.2.3 (unreleased)\n")
         self.execute("git", "init")
         self.execute("git", "add", ".")
         self.execute("git", "-c", "user.name=Test", "-c", "user.email=", "commit", "--no-gpg-sign", "--message=Test")
         self.assertIn("QUORATE_BUILD_ID", self.execute("scripts/release", status=1, QUORATE_BUILD_ID="x"))
         self.assertIn("v1.2.4", self.execute("scripts/release", status=1, TAG="v1.2.4"))
+        self.assertIn("unreleased", self.execute("scripts/release", status=1, TAG="v1.2.3"))
         self.assertIn("no secret key", self.execute("scripts/release", status=1, SIGNING_KEY="absent"))
         (self.directory / "untracked").touch()
         self.assertIn("untracked", self.execute("scripts/release", status=1))
@@ -66,6 +68,9 @@ class Release(unittest.TestCase):
             self.execute(*package, out)
         checksums = (first / "SHA256SUMS").read_text()
         self.assertEqual((len(checksums.splitlines()), checksums), (3, (second / "SHA256SUMS").read_text()))
+        self.execute("dpkg-deb", "--extract", next(first.glob("*.deb")), "deb")
+        self.execute(SCRIPTS / "check_links.py", "deb/usr/share/doc/quorate")
+        self.assertIn("THIRD-PARTY-NOTICES.txt", (self.directory / "deb/usr/share/doc/quorate/copyright").read_text())
         name = f"quorate-1.2.3-linux-{platform.machine()}"
         with tarfile.open(first / f"{name}.tar.gz") as archive:
             self.assertEqual(archive.extractfile(f"{name}/share/quorate/cluster.schema.json").read(), b"schema\n")
