@@ -15,7 +15,6 @@ use host_system::history::record_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
 
-use super::bootstrap::has_formed;
 use super::saved_state::read_saved_state;
 use super::suspect_data::{may_differ, may_have_only_copy};
 use super::transfer::{self, SST_DIRECTORY};
@@ -99,10 +98,12 @@ pub(super) fn before_start() -> Result<(), Error> {
         let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING_DATA_DIR)));
         link_data(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;
     }
-    // A seeded member has a position, but no data to replace. On an overlay, its first write changes the file's identity.
-    let has_data = (has_position && has_formed()) || data.join(EVICTED_MARKER).exists();
+    // On an overlay, as in the lab, a file gets a new identity when it is first opened for writing.
+    let _ = fs::OpenOptions::new().write(true).open(data.join(TABLESPACE));
     match tablespace_id(data) {
-        Some(id) if has_data && !Path::new(STARTED_FILE).exists() => json_file::publish(STARTED_FILE, &id),
+        Some(id) if (has_position || data.join(EVICTED_MARKER).exists()) && !Path::new(STARTED_FILE).exists() => {
+            json_file::publish(STARTED_FILE, &id)
+        }
         _ => Ok(()),
     }
 }
