@@ -96,7 +96,8 @@ impl Selection {
     fn wants(&self, component: &str, host: &HostName, stage: Stage) -> bool {
         let on_host = format!("{component}/{host}");
         let step = format!("{on_host}/{}", stage.id());
-        let matches = |name: &String| [component, host.as_str(), &on_host, &step].contains(&&*step_name(name));
+        let matches =
+            |name: &String| name == host.as_str() || [component, &on_host, &step].contains(&&*step_name(name));
         let number = components::component_number(component);
         let is_included = self.only.is_empty() || self.only.iter().any(matches);
         let is_in_range = self.numbers.is_empty() || self.numbers.iter().any(|(a, b)| (*a..=*b).contains(&number));
@@ -115,6 +116,8 @@ mod tests {
         };
         assert!(covers("watchdog", "agent") && covers("watchdog/node1", "agent"));
         assert!(!covers("watchdog", "etcd") && !covers("watchdog/node2", "agent"));
+        let by_host = Selection { only: vec!["watchdog".to_owned()], ..Selection::default() };
+        assert!(by_host.covers("etcd", &"watchdog".into()));
     }
 
     #[test]
