@@ -67,11 +67,12 @@ fn time_zones_and_uids_are_uniform_on_differently_configured_hosts() {
     demo.sh("node1", "systemctl show -p Environment mariadb | grep TZ=Asia/Tokyo");
     for command in ["plan", "status"] {
         let report = demo.run(&[command, "--json"]).json();
-        assert_eq!(mismatches(&report), ["database-zones-differ", "service-ids-differ"], "{report}");
+        let expected = ["database-zones-differ", "service-ids-differ", "service-zones-differ"];
+        assert_eq!(mismatches(&report), expected, "{report}");
     }
 
     demo.edit("    schemas:", "    timeZone: Asia/Shanghai\n    schemas:");
-    demo.edit("      run:\n", "      run:\n        uid: 61000\n");
+    demo.edit("      run:\n", "      run:\n        uid: 61000\n        timeZone: Asia/Shanghai\n");
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
     assert_eq!(offsets(&demo), ["8"; 3]);
