@@ -65,9 +65,10 @@ fn time_zones_and_uids_are_uniform_on_differently_configured_hosts() {
     demo.apply().expect(0);
     assert_eq!(demo.invocation("node1", "mariadb"), started);
     demo.sh("node1", "systemctl show -p Environment mariadb | grep TZ=Asia/Tokyo");
-    for command in ["plan", "status"] {
+    // Only `plan` warns about the time zones of a service.
+    let warnings = ["database-zones-differ", "service-ids-differ", "service-zones-differ"];
+    for (command, expected) in [("plan", &warnings[..]), ("status", &warnings[..2])] {
         let report = demo.run(&[command, "--json"]).json();
-        let expected = ["database-zones-differ", "service-ids-differ", "service-zones-differ"];
         assert_eq!(mismatches(&report), expected, "{report}");
     }
 
