@@ -1,7 +1,14 @@
-//! Checks that the survey's CPU time is not quadratic in the number of hosts.
+//! Checks that the survey's work is not quadratic in the number of hosts.
+//!
+//! It counts instructions. CPU time depends on the caches and on what other cores do, which affect a large cluster more
+//! than a small one.
 
-use rustix::time::{ClockId, clock_gettime};
+use std::process::Command;
+
 use survival::survey::{SurveyOptions, survey};
+
+const HOSTS_VARIABLE: &str = "SCALING_HOSTS";
+const PARSE_ONLY_VARIABLE: &str = "SCALING_PARSE_ONLY";
 
 /// Nearly all hosts are gateways, in twenty racks, and one service runs on all of them.
 fn cluster(hosts: usize) -> model::Cluster {
@@ -22,28 +29,40 @@ fn cluster(hosts: usize) -> model::Cluster {
     model::parse(&text).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
-/// Measures only this thread's CPU time, so that a busy machine does not affect the result.
-fn cpu_seconds(hosts: usize) -> f64 {
-    let cluster = cluster(hosts);
-    let now = || {
-        let time = clock_gettime(ClockId::ThreadCPUTime);
-        time.tv_sec as f64 + time.tv_nsec as f64 / 1e9
-    };
-    let before = now();
-    let found = survey(&cluster, &SurveyOptions::default()).unwrap();
-    assert!(found.capabilities.iter().all(|c| c.works && c.availability.is_some()));
-    now() - before
+/// The process that [`count_instructions`] measures. Run as an ordinary test, it surveys a small cluster.
+#[test]
+fn a_cluster_of_many_gateways_has_exact_results() {
+    let cluster = cluster(std::env::var(HOSTS_VARIABLE).map_or(625, |hosts| hosts.parse().unwrap()));
+    if std::env::var_os(PARSE_ONLY_VARIABLE).is_none() {
+        let found = survey(&cluster, &SurveyOptions::default()).unwrap();
+        assert!(found.capabilities.iter().all(|c| c.works && c.availability.is_some()));
+    }
+}
+
+#[expect(clippy::disallowed_methods, reason = "only the measurement starts a process, not the code under test")]
+fn count_instructions(hosts: u32, parse_only: bool) -> f64 {
+    let output = Command::new("valgrind")
+        .args(["--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null"])
+        .arg(std::env::current_exe().unwrap())
+        .args(["--exact", "scaling::a_cluster_of_many_gateways_has_exact_results"])
+        .env(HOSTS_VARIABLE, hosts.to_string())
+        .envs(parse_only.then_some((PARSE_ONLY_VARIABLE, "1")))
+        .output()
+        .unwrap();
+    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success() && stdout.contains(" 1 passed"), "{stdout}{stderr}");
+    let count = stderr.lines().find_map(|line| Some(line.split_once(" refs:")?.1));
+    count.unwrap_or_else(|| panic!("no instruction count in: {stderr}")).trim().replace(',', "").parse().unwrap()
 }
 
 #[test]
-fn survival_analysis_time_grows_no_faster_than_n_log_n() {
-    /// Allows for more CPU cache misses with more hosts.
-    const CACHE_SLOWDOWN: f64 = 1.3;
-    // Both sizes are measured for about as long. A short run alone can miss the load that slows a long one.
-    let mean = |hosts, runs: u8| (0..runs).map(|_| cpu_seconds(hosts)).sum::<f64>() / f64::from(runs);
-    let best = |hosts, runs| mean(hosts, runs).min(mean(hosts, runs));
+fn survival_analysis_work_grows_no_faster_than_n_log_n() {
+    if !without_lab::has_tool("valgrind") {
+        return;
+    }
+    let instructions = |hosts| count_instructions(hosts, false) - count_instructions(hosts, true);
     let n_log_n = |n: f64| n * n.ln();
-    let (few, many) = (best(625, 16), best(10_000, 1));
-    println!("{few:.3} s for 625 hosts, {many:.3} s for 10,000");
-    assert!(many / few < CACHE_SLOWDOWN * n_log_n(10_000.0) / n_log_n(625.0));
+    let (few, many) = (instructions(625), instructions(10_000));
+    println!("{few} instructions for 625 hosts, {many} for 10,000");
+    assert!(many / few < n_log_n(10_000.0) / n_log_n(625.0));
 }
