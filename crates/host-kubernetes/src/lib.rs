@@ -42,6 +42,7 @@ mod rollout;
 mod scheduler_probe;
 mod secret_rewrite;
 mod serving_certificates;
+mod shims;
 mod stale_mounts;
 mod static_pod;
 mod stop;

@@ -31,6 +31,7 @@ pub fn reset() -> Result<(), Error> {
     for id in ctr::best_effort(&["containers", "list", "--quiet"]).split_whitespace() {
         ctr::best_effort(&["containers", "delete", id]);
     }
+    crate::shims::kill_shims()?;
     let is_pod_mount = |point: &Path| {
         let text = point.to_string_lossy();
         [
@@ -38,6 +39,7 @@ pub fn reset() -> Result<(), Error> {
             "/var/lib/kubelet/plugins/",
             "/run/netns/cni-",
             "/run/containerd/io.containerd.grpc.v1.cri/",
+            "/run/containerd/io.containerd.runtime.v2.task/k8s.io/",
         ]
         .iter()
         .any(|it| text.starts_with(it))

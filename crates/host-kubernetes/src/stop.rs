@@ -7,7 +7,7 @@ use wire::Note;
 
 use super::ctr::POD_GRACE;
 use super::static_pod::PODS;
-use super::{control_plane, ctr, release, retry_until};
+use super::{control_plane, ctr, release, retry_until, shims};
 
 /// Before Kubernetes 1.27, the API server would wait a minute for open watches.
 const API_SERVER_GRACE: Duration = Duration::from_secs(12);
@@ -86,5 +86,6 @@ pub(super) fn stop_pods() -> Result<(), Error> {
     // The shim of containerd 2 exits only if a pod's sandbox ends last.
     let containers = containers();
     kill_tasks(|id| containers.contains(id))?;
-    kill_tasks(|_| true)
+    kill_tasks(|_| true)?;
+    shims::kill_lost_containers()
 }
