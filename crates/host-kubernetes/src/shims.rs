@@ -34,7 +34,8 @@ fn shims() -> Result<Vec<u32>, Error> {
     Ok(procfs::pids()?.filter(is_shim).collect())
 }
 
-fn container_processes() -> Result<Vec<u32>, Error> {
+/// The main processes of all containers, whether or not containerd knows them.
+pub(super) fn container_processes() -> Result<Vec<u32>, Error> {
     let shims = shims()?;
     // A shim's other children are runc commands, which must finish.
     let is_container = |pid: &u32| {
@@ -44,14 +45,19 @@ fn container_processes() -> Result<Vec<u32>, Error> {
     Ok(procfs::pids()?.filter(is_container).collect())
 }
 
+/// Ignores errors, because the process may have exited.
+pub(super) fn signal(pid: u32, signal: Signal) {
+    if let Some(pid) = Pid::from_raw(pid.cast_signed()) {
+        let _ = kill_process(pid, signal);
+    }
+}
+
 /// Searches again after each round, because a shim adopts the children of a container that shares the host's PIDs.
 fn kill_all(find: fn() -> Result<Vec<u32>, Error>) -> Result<(), Error> {
     retry_until(command::DEFAULT_TIMEOUT, || {
         let mut pids = find().map_err(|error| error.note())?;
         pids.retain(|pid| Process::read(*pid).is_some_and(|process| !process.is_zombie_or_dead()));
-        for pid in pids.iter().filter_map(|pid| Pid::from_raw(pid.cast_signed())) {
-            let _ = kill_process(pid, Signal::KILL);
-        }
+        pids.iter().for_each(|pid| signal(*pid, Signal::KILL));
         if pids.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
     })
 }

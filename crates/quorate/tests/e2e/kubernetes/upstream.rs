@@ -57,7 +57,7 @@ fn a_cluster_moves_from_packages_to_upstream_releases() {
     a_snapshot_is_restored(&demo);
     system_images_come_from_a_private_registry(&demo);
 
-    lose_a_container(&demo, "node2");
+    lose_container(&demo, "node2", demo.sh("node2", "pgrep --newest -x kube-scheduler").trim());
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     let find_leftovers = "pgrep -l 'kube|containerd|coredns'; ls -d /usr/local/lib/quorate-kubernetes /var/lib/kubelet/config.json; \
                 find /usr/local -name ctr -o -name containerd.service";
@@ -67,11 +67,10 @@ fn a_cluster_moves_from_packages_to_upstream_releases() {
 }
 
 /// Makes containerd forget a running container, as it does when systemd has moved the process on cgroup v1.
-fn lose_a_container(demo: &Demo, host: &str) {
+pub(super) fn lose_container(demo: &Demo, host: &str, pid: &str) {
     if demo.try_sh(host, "test -d /sys/fs/cgroup/devices").0 != 0 {
         return;
     }
-    let pid = demo.sh(host, "pgrep --newest -x kube-scheduler").trim().to_owned();
     demo.sh(host, &format!("echo {pid} > /sys/fs/cgroup/devices/cgroup.procs && systemctl restart containerd"));
     let tasks = demo.sh(host, "ctr --namespace k8s.io tasks list");
     assert!(tasks.contains("RUNNING") && !tasks.split_whitespace().any(|word| word == pid), "{pid} is in {tasks}");

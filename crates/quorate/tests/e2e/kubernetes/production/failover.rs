@@ -8,6 +8,7 @@ use serde_json::Value;
 use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::kubernetes::NODES;
 use crate::kubernetes::site::{CONTROL_NODES, EXAMPLE, LIMIT};
+use crate::kubernetes::upstream::lose_container;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
@@ -233,5 +234,21 @@ fn a_volume_never_has_writers_on_two_nodes() {
     demo.wait_until_healthy();
     eventually("the fence is lifted", LIMIT, || !taints(&demo).contains("out-of-service"));
     assert_still_writing(&demo, observer);
-    assert_eq!(writers(&demo, observer), [first, second, third]);
+    assert_eq!(writers(&demo, observer), [first.as_str(), &second, &third]);
+
+    a_restore_stops_a_lost_writer(&demo, &third);
+    await_running(&demo, observer, "");
+    assert_still_writing(&demo, observer);
+}
+
+/// A restore replaces the volume locks, so another node may get the volume afterwards.
+fn a_restore_stops_a_lost_writer(demo: &Demo, node: &str) {
+    let snapshot = demo.directory().join("saved").display().to_string();
+    demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
+    let pid = demo.sh(node, "pgrep --oldest -f '^sh -c while.*/data/log'").trim().to_owned();
+    lose_container(demo, node, &pid);
+    let is_running = || demo.try_sh(node, &format!("grep -q /data/log /proc/{pid}/cmdline")).0 == 0;
+    assert!(is_running());
+    demo.run_until_healthy(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
+    assert!(!is_running(), "process {pid} on {node} still writes to the volume");
 }
