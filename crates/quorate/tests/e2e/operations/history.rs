@@ -59,8 +59,8 @@ fn await_settled(demo: &Demo) -> (i64, &'static str) {
 
 /// Asserts that the recorded outage matches the writer's longest gap.
 #[track_caller]
-fn assert_measured(outage: &Value, writer: Writer) {
-    let (recorded_ms, measured) = (outage["durationMs"].as_u64().unwrap(), writer.stop().longest_gap);
+fn assert_measured(outage: &Value, measured: Duration) {
+    let recorded_ms = outage["durationMs"].as_u64().unwrap();
     println!("the history has {recorded_ms} ms, and the client measured {measured:?}");
     assert!(Duration::from_millis(recorded_ms).abs_diff(measured) <= Duration::from_secs(2), "{outage} {measured:?}");
 }
@@ -77,7 +77,8 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
         demo.lab.kill(primary).unwrap();
         let first = await_event(&demo, started_ms, "outageEnded database");
         writer.await_writes(20, LIMIT);
-        assert_measured(&first, writer);
+        let first_gap = writer.stop().longest_gap;
+        assert_measured(&first, first_gap);
 
         let writer = Writer::start(&demo);
         writer.await_writes(20, LIMIT);
@@ -91,7 +92,7 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
         demo.lab.heal().unwrap();
         let second = await_event(&demo, cut_ms, "outageEnded database");
         writer.await_writes(20, LIMIT);
-        assert_measured(&second, writer);
+        assert_measured(&second, writer.stop().longest_gap);
 
         await_event(&demo, cut_ms, "outageEnded coordination");
         let successor = format!("node4={}14", demo.prefix());
@@ -125,7 +126,11 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
             let codes: Vec<_> = host_events.map(|event| event["code"].as_str().unwrap()).collect();
             assert_eq!(codes, ["history-host-partitioned", "history-host-reachable"], "{host}");
         }
-        assert_eq!((&failover["args"]["cause.host"], &failover["durationMs"]), (&primary.into(), &first["durationMs"]));
+        assert_eq!(failover["args"]["cause.host"], primary);
+        // `first` was read at once, possibly before a second recorder had confirmed an earlier end.
+        let settled = all.iter().find(|event| label(event) == "outageEnded database").unwrap();
+        assert_eq!(failover["durationMs"], settled["durationMs"]);
+        assert_measured(settled, first_gap);
         assert!(text.says(msg!("incident-cause", cause = format!("{primary}*"))));
         let action = &all.iter().find(|event| event["kind"] == "actionStarted").unwrap()["args"];
         assert!(action["command"].as_str().unwrap().starts_with("quorate node replace --lost"), "{action}");
@@ -188,7 +193,7 @@ fn failover_and_recording_survive_a_full_disk_and_damaged_files() {
     demo.lab.kill(primary).unwrap();
     let outage = await_event(&demo, started_ms, "outageEnded database");
     writer.await_writes(20, LIMIT);
-    assert_measured(&outage, writer);
+    assert_measured(&outage, writer.stop().longest_gap);
     demo.lab.start(primary).unwrap();
     let reachable_label = format!("hostReachable {primary}");
     let seen: Vec<_> = std::iter::repeat_with(|| followed.recv_timeout(LIMIT).unwrap())
