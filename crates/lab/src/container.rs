@@ -4,6 +4,7 @@ use std::fs::File;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::thread;
+use std::time::Duration;
 
 use crate::cgroup::Cgroup;
 use crate::command::new_command;
@@ -17,6 +18,8 @@ use crate::{Error, Result, links, nested, network};
 /// host powers off, in a mount namespace that hides the overlay and systemd-nspawn's files in /run from the machine.
 const LAUNCH_SCRIPT: &str = r#"
 set -eu
+[ "$1" = 0 ] || echo "$1" > /proc/self/timerslack_ns
+shift
 while [ "$1" != -- ]; do echo $$ > "$1/cgroup.procs"; shift; done
 shift
 exec setsid unshare --mount --propagation private sh -c '
@@ -53,6 +56,10 @@ exit "$code"
 ' launch "$@"
 "#;
 
+/// How late timers may fire on volatile Kubernetes hosts. An idle Go program polls every 20 µs after each wake-up, so
+/// the dozens of them in a cluster would keep two virtual cores busy. Processes inherit the setting, even in pods.
+const KUBERNETES_TIMER_SLACK: Duration = Duration::from_millis(10);
+
 /// Hosts need this device to mount shared storage.
 const FUSE: &str = "/dev/fuse";
 
@@ -80,9 +87,11 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     );
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
+    let timer_slack = if state.volatile && state.nested.is_some() { KUBERNETES_TIMER_SLACK } else { Duration::ZERO };
     let mut command = new_command("sh");
     command
         .args(["-c", LAUNCH_SCRIPT, "launch"])
+        .arg(timer_slack.as_nanos().to_string())
         .args(cgroup_dirs)
         .arg("--")
         .arg(overlay)

@@ -101,7 +101,8 @@ pub struct Options {
     /// Hosts with systemd and sshd, but without the engines (MariaDB, etcd and so on) or a package manager.
     pub bare: bool,
     /// Makes fsync in containers a no-op, so that no host waits for other hosts' writes to the shared disk. A killed
-    /// container still loses nothing, but a crash of the machine corrupts the lab. Not for measurements.
+    /// container still loses nothing, but a crash of the machine corrupts the lab. Kubernetes hosts also get coarser
+    /// timers, which saves CPU time. Not for measurements.
     pub volatile: bool,
     /// A directory that is layered over the root filesystem of every container. It is not copied, so it must not change
     /// while the lab or its saved disks exist.

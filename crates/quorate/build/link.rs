@@ -21,6 +21,11 @@ pub fn configure_static() -> io::Result<()> {
         // Release builds keep ASLR.
         println!("cargo:rustc-link-arg-bins=-static");
         println!("cargo:rustc-link-arg-bins=-Wl,--no-pie");
+        // Without PIE, GCC's startup code reads all unwind tables, which takes half of a short run. It skips these
+        // weak functions if they are null, and the unwinder then uses the linker's index, as it does in a PIE.
+        for function in ["__register_frame_info", "__deregister_frame_info"] {
+            println!("cargo:rustc-link-arg-bins=-Wl,--wrap={function},--defsym=__wrap_{function}=0");
+        }
     }
     if !is_gnu || is_static {
         return Ok(());
