@@ -7,6 +7,7 @@ use std::fs;
 
 use host_system::procfs::{self, Process, Status};
 use host_system::{Error, command};
+use rustix::io::Errno;
 use rustix::process::{Pid, Signal, kill_process};
 use wire::Note;
 
@@ -45,10 +46,11 @@ pub(super) fn container_processes() -> Result<Vec<u32>, Error> {
     Ok(procfs::pids()?.filter(is_container).collect())
 }
 
-/// Ignores errors, because the process may have exited.
-pub(super) fn signal(pid: u32, signal: Signal) {
-    if let Some(pid) = Pid::from_raw(pid.cast_signed()) {
-        let _ = kill_process(pid, signal);
+/// Signals a process, unless it has exited.
+pub(super) fn signal(pid: u32, signal: Signal) -> Result<(), Error> {
+    match Pid::from_raw(pid.cast_signed()).map(|pid| kill_process(pid, signal)) {
+        None | Some(Ok(()) | Err(Errno::SRCH)) => Ok(()),
+        Some(Err(errno)) => Err(Error::file("cannot signal the process", format!("/proc/{pid}"))(errno.into())),
     }
 }
 
@@ -57,7 +59,7 @@ fn kill_all(find: fn() -> Result<Vec<u32>, Error>) -> Result<(), Error> {
     retry_until(command::DEFAULT_TIMEOUT, || {
         let mut pids = find().map_err(|error| error.note())?;
         pids.retain(|pid| Process::read(*pid).is_some_and(|process| !process.is_zombie_or_dead()));
-        pids.iter().for_each(|pid| signal(*pid, Signal::KILL));
+        pids.iter().try_for_each(|pid| signal(*pid, Signal::KILL)).map_err(|error| error.note())?;
         if pids.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
     })
 }

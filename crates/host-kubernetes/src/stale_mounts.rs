@@ -31,7 +31,7 @@ pub(super) fn restart_containers(last_device: &mut Option<String>) -> Result<(),
 pub(super) fn kill_containers(reason: &str, matches: impl Fn(&Mount) -> bool) -> Result<(), Error> {
     for pid in containers_with(matches)? {
         tracing::info!("killing container process {pid}: {reason}");
-        shims::signal(pid, Signal::KILL);
+        shims::signal(pid, Signal::KILL)?;
     }
     Ok(())
 }

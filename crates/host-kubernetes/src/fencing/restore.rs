@@ -19,7 +19,7 @@ pub(crate) fn stop_writers() -> Result<(), Error> {
     gates.iter().try_for_each(|id| volume_link::close(id))?;
     let writers = || stale_mounts::containers_with(|mount| gates.iter().any(|id| volume_link::is_mount_of(id, mount)));
     let stop = |signal: Signal| -> Result<(), Error> {
-        writers()?.into_iter().for_each(|pid| shims::signal(pid, signal));
+        writers()?.into_iter().try_for_each(|pid| shims::signal(pid, signal))?;
         retry_until(POD_GRACE, || {
             let running = writers().map_err(|error| error.note())?;
             if running.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
